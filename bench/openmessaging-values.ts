@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { sum } from './measure/statistics.ts';
 import type { OpenMessagingWorkload } from './openmessaging.ts';
 import { poolCount } from './payload.ts';
 import { readPayloadBytes } from './payload-file.ts';

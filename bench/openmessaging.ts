@@ -1,6 +1,7 @@
 /** Recognizes and validates a workload file of the OpenMessaging Benchmark, for `bench run` and the planner. */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { sum } from './measure/statistics.ts';
 
 export interface OpenMessagingWorkload {
   readonly topics: number;

@@ -4,7 +4,7 @@
  * The estimate errs on the high side, so that a test that starts can also finish. It is not what enforces the limit.
  */
 import { RECORDS_OFFSET } from '@mqlab/core/protocol/record-batch.ts';
-import { sum } from '../measure/statistics.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { batchBytesMax } from '../write-limit/limit.ts';
 import type { TestTopic } from './generator.ts';
 

@@ -1,7 +1,7 @@
 /** What a load generator is given, and what it measures. The steps and the verdict are the same for all generators. */
 import type { CompressionType } from '@mqlab/core/protocol/compression.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { ClusterResources } from '../cleanup/cluster-resources.ts';
-import { sum } from '../measure/statistics.ts';
 import type { Payload } from '../payload.ts';
 import type { WriteGuard } from '../write-limit/write-guard.ts';
 

@@ -3,7 +3,7 @@
  *
  * Invariant: a step that the write limit interrupts is not judged.
  */
-import { sum } from '../measure/statistics.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { Payload } from '../payload.ts';
 import type { GeneratorKind } from './estimate.ts';
 import { acksOf, type CreatedTopic, type Generator, type OpenGenerator, type Target } from './generator.ts';

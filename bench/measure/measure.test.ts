@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { medianFigure } from './median-figure.ts';
 import { compared, interleaved, measureRounds } from './rounds.ts';
-import { median, medianFigure, medianInterval, pairedRatios, percentile, spreadOf } from './statistics.ts';
+import { median, medianInterval, pairedRatios, percentile, spreadOf } from './statistics.ts';
 
 test('the median of an even number of samples is the mean of the middle two', () => {
   expect([median([9, 1, 5]), median([10, 1, 2, 4])]).toEqual([5, 3]);

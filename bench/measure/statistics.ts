@@ -2,7 +2,6 @@
  * Summary statistics for benchmarks and labs. No function changes its input. Summaries of no samples throw a
  * RangeError.
  */
-import type { Figure } from '@mqlab/reports/run-data.ts';
 
 /** The median and the range of some samples. */
 export interface Spread {
@@ -11,10 +10,6 @@ export interface Spread {
   readonly max: number;
   /** The number of samples. */
   readonly samples: number;
-}
-
-export function sum<Item>(items: readonly Item[], of: (item: Item) => number): number {
-  return items.reduce((total, item) => total + of(item), 0);
 }
 
 function sorted(samples: readonly number[]): number[] {
@@ -80,10 +75,4 @@ export function pairedRatios(
     const denominator = denominators[round];
     return numerator === undefined || denominator === undefined || denominator === 0 ? [] : [numerator / denominator];
   });
-}
-
-/** Returns the median and the range in the form that reports display. */
-export function medianFigure(samples: readonly number[], unit: string, source?: string): Figure {
-  const { median: value, ...range } = spreadOf(samples);
-  return { value, unit, label: 'measured', ...range, ...(source === undefined ? {} : { source }) };
 }

@@ -4,7 +4,8 @@ import type { BenchResult, BenchRunData, Figure } from '@mqlab/reports/run-data.
 import { benchRunSchema } from '@mqlab/reports/run-data.ts';
 import { Bench } from 'tinybench';
 import { thisMachine } from '../machine.ts';
-import { medianFigure, spreadOf } from '../measure/statistics.ts';
+import { medianFigure } from '../measure/median-figure.ts';
+import { spreadOf } from '../measure/statistics.ts';
 import { thisRelease } from '../release.ts';
 import { microTasks } from './tasks.ts';
 import { measureTransfer, type TransferPair } from './transfer.ts';

@@ -1,9 +1,10 @@
 /** Says how much a benchmark will write and how long it will take, before it starts. */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { counted } from '@mqlab/reports/format.ts';
 import { logBytesOfRuns, type Run, TROGDOR_STEP_SECONDS } from '../engine/estimate.ts';
 import { bytesPerSecondOf, recordsPerSecondOf } from '../engine/generator.ts';
-import { sum } from '../measure/statistics.ts';
 import { ms, quantity, rate, size } from '../quantities.ts';
 import { boundText, type ClusterSpace, excessOf, limitOf, plannedNeeds } from '../write-limit/limit.ts';
 import type { Request } from './request.ts';

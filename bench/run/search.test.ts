@@ -1,6 +1,6 @@
+import { sum } from '@mqlab/core/support/lists.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { sum } from '../measure/statistics.ts';
 import { pointAnswer } from './answer.ts';
 import type { Run } from './result.ts';
 import { pointOf, searched } from './test/model.ts';

@@ -4,7 +4,7 @@ import type { Backlog, FrequentKey, Partition, Topic } from '@mqlab/bench/capaci
 import { lagOf, produceRateOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
 import { rangeOwner } from '@mqlab/bench/capacity/drain/layouts.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import { type Given, type Note, RETENTION_SECONDS_DEFAULT, type Situation } from './situation.ts';
 
 export interface Numbers extends Given {

@@ -1,8 +1,9 @@
 /** The least and the most drain time that the errors of a measurement and of its history allow. */
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { atSpeed, type Consumer, type Load, produceRateOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
-import { largest, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
+import { valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { History } from './history/findings.ts';
 import type { Situation } from './situation.ts';
 

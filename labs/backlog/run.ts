@@ -1,4 +1,5 @@
 /** Runs `mqlab backlog`. It checks all flags and the report's paths first, and prints the forecast before it rehearses. */
+
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { withSequence } from '@mqlab/bench/capacity/drain/keys.ts';
@@ -16,7 +17,7 @@ import { rehearsalFact } from './output/summary.ts';
 import { answerText, factsText, stepsText } from './output/terminal.ts';
 import { en, type Words } from './output/words.en.ts';
 import { zh } from './output/words.zh.ts';
-import type { Rehearsal } from './rehearsal/rehearse.ts';
+import type { Rehearsal, Rehearse } from './rehearsal/result.ts';
 import { scaled } from './rehearsal/scale.ts';
 import type { Given, Situation } from './situation.ts';
 
@@ -24,7 +25,7 @@ const REHEARSAL_SECONDS = 40;
 const PIPE_LINES = 4;
 const EXIT = { ok: 0, failed: 1, inconclusive: 3 } as const;
 
-export async function runBacklog(flags: BacklogFlags): Promise<void> {
+export async function runBacklog(flags: BacklogFlags, rehearse: Rehearse): Promise<void> {
   // Thousands of partitions create much short-lived garbage, for which V8 would grow the heap by about 100 MB.
   setFlagsFromString('--semi-space-growth-factor=1');
   const words = { en, zh }[oneOf('--lang', flags.lang ?? 'en', ['en', 'zh'])];
@@ -39,7 +40,7 @@ export async function runBacklog(flags: BacklogFlags): Promise<void> {
     const answer = answerText(view, !flags.steps && !flags.rehearse && report === null);
     say([answer, flags.steps && stepsText(view)].filter(Boolean).join('\n\n'));
   }
-  const rehearsal = flags.rehearse ? await rehearsed(view) : null;
+  const rehearsal = flags.rehearse ? await rehearsed(view, rehearse) : null;
   if (flags.json) sayJson(answerJson(view, rehearsal));
   else if (flags.rehearse) say(`\n${factsText([rehearsalFact(view.forecast, rehearsal, words)], words)}`);
   if (report !== null) {
@@ -96,15 +97,11 @@ async function measured(flags: BacklogFlags, given: Given, words: Words): Promis
   );
 }
 
-async function rehearsed({ forecast, words }: View): Promise<Rehearsal | null> {
+async function rehearsed({ forecast, words }: View, rehearse: Rehearse): Promise<Rehearsal | null> {
   const { plan } = forecast;
   if (plan === null || plan.seconds === 0 || plan.seconds === Infinity) return null;
   const run = scaled(forecast, REHEARSAL_SECONDS);
-  const { rehearse } = await import('./rehearsal/rehearse.ts');
   return withProgress(words.rehearsing, (show) =>
-    rehearse(run, {
-      target: 'local',
-      onProgress: (seconds, lag) => show(seconds, run.predictedSeconds, words.left(lag)),
-    }),
+    rehearse(run, (seconds, lag) => show(seconds, run.predictedSeconds, words.left(lag))),
   );
 }

@@ -1,6 +1,6 @@
 /** What is known about a backlog, from the user's numbers, saved readings or a sample of a live group. */
 import type { Backlog, FrequentKey } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { History, HistoryNoteKind } from './history/findings.ts';
 import type { OmissionKind } from './omissions.ts';
 

@@ -6,7 +6,8 @@ import { checkedCommandConfig } from '@mqlab/core/cli/kit/command-ports.ts';
 import type { FlagRules } from '@mqlab/core/cli/kit/flags.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
-import type { Environment, NodeCommands } from '../kit/environment.ts';
+import type { Environment } from '../kit/environment.ts';
+import type { NodeCommands } from '../kit/targets/node-command.ts';
 import { isNamedStarter } from '../kit/user-lab/starters.ts';
 
 export interface RunFlags {

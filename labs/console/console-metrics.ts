@@ -4,9 +4,10 @@
  *
  * Invariant: what the last poll could not read has no sample, and neither has a total that includes it.
  */
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+
 import type { Metric, MetricLabels } from '@mqlab/core/broker/telemetry/prometheus-text.ts';
 import { totalOf } from '@mqlab/core/client/admin/lag.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { ClusterMonitor } from '../kit/monitor/cluster-monitor.ts';
 import type { PartitionProgress } from '../kit/monitor/group-progress.ts';
 import { liveBrokers } from '../kit/monitor/warnings.ts';

@@ -5,18 +5,10 @@
  * Invariant: plain data, because it is sent to worker threads. Always spread it instead of copying fields. A new flag
  * then changes only the command, this type and the target.
  */
+
 import type { ParameterValues } from './parameters/parameter.ts';
 import { type InputOptions, type InputRecord, sharedInput } from './records-file/input.ts';
-
-/** Shell commands that act on a node of the external cluster. `{id}` is replaced with the node id. */
-export interface NodeCommands {
-  readonly kill?: string;
-  readonly start?: string;
-  readonly pause?: string;
-  readonly resume?: string;
-  /** `--allow-outage`: the commands run without a check that the cluster can lose the broker. */
-  readonly allowsOutage?: boolean;
-}
+import type { NodeCommands } from './targets/node-command.ts';
 
 export interface Environment {
   /** external: a comma-separated list of `HOST:PORT`. */

@@ -1,8 +1,9 @@
 /** Sizes each remedy for a deadline, and recommends the simplest one that meets it. */
+
+import { largest, maxBy } from '@mqlab/core/support/lists.ts';
 import type { Backlog } from './backlog.ts';
 import { utilizationOf } from './consumer.ts';
 import { consumersMax, loadOf, strideOf } from './layouts.ts';
-import { largest, maxBy } from './lists.ts';
 import { type Limits, type Outcome, outcomeOf, type ScalingRemedy } from './remedies.ts';
 import { expiredAt, type LongerRetention, type Loss, lossOf, retentionFor } from './retention.ts';
 

@@ -3,10 +3,11 @@
  *
  * A group has caught up when its slowest consumer has. Spare time of another consumer does not help that one.
  */
+
+import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
 import type { Cycle, Partition } from './backlog.ts';
 import { firstIdleSeconds, trafficUntil } from './cycle.ts';
 import { drainSeconds } from './drain.ts';
-import { largest, maxBy, sum } from './lists.ts';
 
 /** The work that one partition gives a consumer. */
 export interface Load {

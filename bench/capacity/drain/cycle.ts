@@ -1,6 +1,7 @@
 /** The drain model's arithmetic for traffic that repeats. */
+
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import type { Cycle } from './backlog.ts';
-import { largest, sum } from './lists.ts';
 
 /** A share of a consumer's time that new records take on average. */
 interface Demand {

@@ -1,8 +1,8 @@
 /** Finds the frequent keys in a sample, and spreads a partition's records over queues or partitions by key. */
 import { isUtf8 } from 'node:buffer';
 import { murmur2 } from '@mqlab/core/client/murmur2.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { type Backlog, type FrequentKey, NO_KEY, type Partition } from './backlog.ts';
-import { largest, sum } from './lists.ts';
 
 const FREQUENT_KEYS_MAX = 2000;
 /** Fewer records do not show a partition's own share. */

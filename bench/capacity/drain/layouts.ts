@@ -1,8 +1,9 @@
 /** Who processes which records, as the group is and with each remedy. */
+
+import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
 import type { Backlog, Partition, Topic } from './backlog.ts';
 import { type Consumer, type Load, lagOf, produceRateOf } from './consumer.ts';
 import { evenShareOf, orderedKeysOf } from './keys.ts';
-import { largest, maxBy, sum } from './lists.ts';
 
 export function loadOf(partition: Partition): Load {
   const { lag, produceRate, cycle, consumeRate } = partition;

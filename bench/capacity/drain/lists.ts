@@ -1,18 +1,5 @@
-/** Operations on lists that may be too long to spread into arguments. */
+/** Looks up values on a curve that is given as points. */
 import type { Point } from './backlog.ts';
-
-export { sum } from '../../measure/statistics.ts';
-
-/** Zero for an empty list. */
-export function largest<T>(items: readonly T[], of: (item: T) => number): number {
-  return items.reduce((most, item) => Math.max(most, of(item)), 0);
-}
-
-/** The first item with the largest value. The list must not be empty. */
-export function maxBy<T>(items: readonly T[], of: (item: T) => number): T {
-  const values = items.map(of);
-  return items[values.reduce((best, value, at) => (value > values[best]! ? at : best), 0)]!;
-}
 
 /** The index of the first point beyond x, or their number. The points are ordered by x. */
 export function indexAfter(points: readonly Point[], x: number): number {

@@ -4,9 +4,10 @@
  * Records are handed over in log order, and a full queue blocks all later ones. So a run of one key that exceeds the
  * capacity leaves the other queues idle, even if every key has the same share.
  */
+
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { NO_KEY, type Partition } from './backlog.ts';
 import { fullestQueueShare, keylessHashOf, orderedKeysOf, queueOf } from './keys.ts';
-import { largest, sum } from './lists.ts';
 
 export const QUEUE_CAPACITY_DEFAULT = 100;
 

@@ -4,10 +4,12 @@
  * The result is the worst case: a record is gone as soon as the policy allows. Kafka deletes whole segments at
  * intervals, and a consumer still processes what it has fetched. So the real loss starts later, and can be smaller.
  */
+
+import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
 import type { Partition, Point, Retention, Topic } from './backlog.ts';
 import { type Consumer, type Load, produceRateOf, progressAt, recordsUntil, secondsOf } from './consumer.ts';
 import { bendsOf } from './cycle.ts';
-import { largest, maxBy, sum, valueAt } from './lists.ts';
+import { valueAt } from './lists.ts';
 
 export interface Loss {
   /** The time until the first unread record can be deleted. */

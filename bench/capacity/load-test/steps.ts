@@ -4,9 +4,10 @@
  * Invariants: the test stops at the first step that is not sustained, so every lower step was. It never
  * runs longer or higher than `runsOf` says.
  */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { Cause, Step } from '../../engine/judge.ts';
 import { clientTestFactor, type RunStep, testClients } from '../../engine/load.ts';
-import { sum } from '../../measure/statistics.ts';
 
 export interface Schedule {
   /** Multiples of the peak, in ascending order. */

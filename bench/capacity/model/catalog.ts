@@ -10,6 +10,7 @@ import {
 } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import * as v from 'valibot';
+import { parseFile } from '../../parse-file.ts';
 import { type Instance, PROVIDERS, type Provider } from '../providers/providers.ts';
 import type { Prices } from './question.ts';
 
@@ -52,20 +53,6 @@ const fileSchema = v.strictObject({
     {},
   ),
 });
-
-/** Validates the content of a user's file. The error names the field. */
-export function parseFile<Schema extends v.GenericSchema>(
-  name: string,
-  schema: Schema,
-  json: unknown,
-): v.InferOutput<Schema> {
-  const result = v.safeParse(schema, json);
-  if (result.success) return result.output;
-  const [issue] = result.issues;
-  const path = v.getDotPath(issue) ?? 'the top level';
-  if (issue.expected === 'never') throw new UsageError(`${name}: unknown field ${path}`);
-  throw new UsageError(`${name}: ${path}: ${issue.input === undefined ? 'this field is required' : issue.message}`);
-}
 
 /** @param name The flag and the file, for error messages. */
 export function parseCatalog(name: string, json: unknown, base?: Catalog): Catalog {

@@ -1,8 +1,8 @@
 /** Converts topics into the demand on the whole cluster. Only `demandOn` depends on the number of brokers. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { cpuScaleOf, limitCoresOf } from '../cpu/limit/limit-model.ts';
 import { coresSavedByCombining, cpuOfTopic } from '../cpu/usage/usage-model.ts';
-import { sum } from '../drain/lists.ts';
 import type { Constants } from './constants.ts';
 import type { Hardware, Question, TopicLoad } from './question.ts';
 

@@ -116,8 +116,6 @@ export interface Policy {
   readonly p99Ms?: number | undefined;
 }
 
-export const P99_MS_DEFAULT = 500;
-
 export interface Question extends Policy {
   readonly topics: readonly TopicLoad[];
   readonly hardware: Hardware;

@@ -1,5 +1,5 @@
 /** Divides the producers and consumers of a load test among threads. */
-import { sum } from '../../measure/statistics.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { CreatedTopic, Settings } from '../generator.ts';
 
 export interface ProducerShare {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { parseJavaProperties } from '../../support/java-properties.ts';
 import { BrokerConfig } from './broker-config.ts';
-import { parseJavaProperties } from './java-properties.ts';
 import { controllerEndPointsOf, votersOf } from './quorum-config.ts';
 import { protocolNumber } from './security-settings.ts';
 

@@ -1,6 +1,6 @@
 /** Finds the series that saved readings do not cover, and the records that their log start offsets show to be lost. */
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { POLL_RECORDS } from '../live/stalls.ts';
 import type { Omission, OmissionKind } from '../omissions.ts';
 import { type Note, noteOn } from '../situation.ts';

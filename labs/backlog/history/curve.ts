@@ -1,6 +1,7 @@
 /** A count over time, and the statistics that the estimators share. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { sum, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
+import { valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 
 /** Ordered by time. Times are seconds from now, so the last is zero and the others are negative. */
 export type Curve = readonly Point[];

@@ -1,6 +1,6 @@
 /** Finds what happened during saved readings and bears on the forecast: a reset, a restart, or a change of speed. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { largest, maxBy, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
 import { POLL_RECORDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import type { Note } from '../situation.ts';
 import { before, type Curve, listOf, spanOf } from './curve.ts';

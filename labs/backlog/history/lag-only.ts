@@ -4,7 +4,7 @@
  * The lag shows only the difference of the two rates. A given rate settles both. Without one, the consumers get a
  * constant placeholder rate, which does not change the drain time.
  */
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { POLL_RECORDS } from '../live/stalls.ts';
 import { about } from '../output/quantities.ts';

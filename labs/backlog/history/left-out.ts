@@ -1,5 +1,5 @@
 /** Decides which series of saved readings the forecast uses, and accounts for the others. */
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { POLL_INTERVAL_SECONDS } from '../live/stalls.ts';
 import { type OmissionKind, omissionsOf } from '../omissions.ts';
 import { type Note, noteOn } from '../situation.ts';

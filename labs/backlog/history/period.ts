@@ -1,9 +1,10 @@
 /** Finds the period with which arrivals repeat, by the correlation of their rate with the rate one period earlier. */
 import type { Cycle, Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { cycleOf } from '@mqlab/bench/capacity/drain/cycle.ts';
-import { indexAfter, largest, maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
+import { indexAfter } from '@mqlab/bench/capacity/drain/lists.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { median } from '@mqlab/bench/measure/statistics.ts';
+import { largest, maxBy } from '@mqlab/core/support/lists.ts';
 import { type Curve, fitOf, geometric, increaseOf, listOf, meanOf, spanOf } from './curve.ts';
 
 export interface Repetition {

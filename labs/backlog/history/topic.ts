@@ -1,6 +1,7 @@
 /** What saved readings show about one topic: its arrivals, and the age of its lag. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { indexAfter, sum, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
+import { indexAfter, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { type Arrivals, arrivalsOf } from './arrivals.ts';
 import { type Curve, fitOf, increaseOf, listOf, spanOf } from './curve.ts';
 import { delayOf, keepsRising } from './delay.ts';

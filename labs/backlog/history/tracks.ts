@@ -1,7 +1,7 @@
 /** Completes saved readings: every series gets a member, a value at every time, and log end offsets. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { rangeOwner } from '@mqlab/bench/capacity/drain/layouts.ts';
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { Curve } from './curve.ts';
 import type { Series } from './readings.ts';
 

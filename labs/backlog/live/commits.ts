@@ -4,8 +4,9 @@
  * A committed offset moves in steps, so a rate is measured from one commit to the next. A member may read its partitions
  * in turn, so only their sum shows its rate. Partitions are identified by their index in `Sample.places`.
  */
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+
 import { advanceOf } from '@mqlab/core/client/admin/lag.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { hasMoved, isBehind, offsetsAt, type Sample } from './sample.ts';
 
 /** The time between two commits. */

@@ -3,11 +3,11 @@
  * group committed them. ListOffsets by timestamp needs only DESCRIBE.
  */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
 import { partValue } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { type Arrivals, arrivalsOf, errorOf, RESOLUTION, scaledBy } from '../history/arrivals.ts';
 import { type Curve, increaseOf, listOf } from '../history/curve.ts';
 import { delayOf } from '../history/delay.ts';

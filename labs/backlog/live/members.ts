@@ -1,7 +1,7 @@
 /** Turns the commits of a sample into the state of each member: its rates, its lag and its stalled partitions. */
 import { drainSeconds } from '@mqlab/bench/capacity/drain/drain.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { type Note, noteOn, type Stall } from '../situation.ts';
 import { type Commits, commitsOf } from './commits.ts';
 import {

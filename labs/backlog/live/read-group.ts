@@ -5,9 +5,9 @@
  */
 import type { Partition, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import {
   type Given,
   mergedNotes,

@@ -1,6 +1,7 @@
 /** Estimates how fast each member processes each topic, from the intervals in which it had records waiting. */
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+
 import { withoutSeek } from '@mqlab/core/client/admin/lag.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { type Commits, type Interval, recordsIn } from './commits.ts';
 
 export interface Speed {

@@ -4,7 +4,7 @@
  * Two healthy consumers look similar. One commits rarely: 500 records of 180 ms take 90 seconds. Another is busy with
  * its other partitions, because a client finishes the fetched records of one before it starts the next.
  */
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { Stall } from '../situation.ts';
 import type { Commits } from './commits.ts';
 import { hasMoved, lagAt, type Poll, positionAt, type Sample } from './sample.ts';

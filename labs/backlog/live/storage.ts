@@ -1,8 +1,9 @@
 /** Reads what decides when records are deleted: the topics' settings, their sizes, and the age of the unread records. */
 import type { Point, Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { maxBy, sum, valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
+import { valueAt } from '@mqlab/bench/capacity/drain/lists.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
+import { maxBy, sum } from '@mqlab/core/support/lists.ts';
 import { positionAt, type Sample } from './sample.ts';
 import { type Source, TIMEOUT_MS } from './sample-offsets.ts';
 

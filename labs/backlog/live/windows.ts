@@ -4,7 +4,7 @@
  * Transaction markers, aborted records and compacted gaps have offsets but take no work. Their share can differ between
  * the records that the group has just read, the unread ones and the new ones. So each range has its own windows.
  */
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { evenFraction } from '../even-sequence.ts';
 import { positionAt, type Sample } from './sample.ts';
 

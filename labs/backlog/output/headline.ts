@@ -3,7 +3,7 @@
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { losesTombstones } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { produceRateOf, utilizationOf, workOf } from '@mqlab/bench/capacity/drain/consumer.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import { type Forecast, isRabbitMq } from '../forecast.ts';
 import { WARNINGS } from '../history/findings.ts';
 import { OMISSIONS, omissionsOf } from '../omissions.ts';

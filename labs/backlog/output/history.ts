@@ -1,8 +1,8 @@
 /** The parts of the answer that come from history: what was observed, the traffic, the skew and slow members. */
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, produceRateOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
-import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
+import { maxBy } from '@mqlab/core/support/lists.ts';
 import { formatInstant } from '@mqlab/reports/format.ts';
 import { type Forecast, isRabbitMq } from '../forecast.ts';
 import type { Arrivals } from '../history/arrivals.ts';

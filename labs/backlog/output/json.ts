@@ -3,13 +3,13 @@
 import { type Remedy, threadsToKeepUp } from '@mqlab/bench/capacity/drain/advice.ts';
 import { nameOf } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { keylessLagShare, usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
 import type { Loss } from '@mqlab/bench/capacity/drain/retention.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import { isRabbitMq, memberOf } from '../forecast.ts';
 import type { History } from '../history/findings.ts';
 import { omissionsOf } from '../omissions.ts';
-import type { Rehearsal } from '../rehearsal/rehearse.ts';
+import type { Rehearsal } from '../rehearsal/result.ts';
 import { procedureOf } from '../remedy/procedure.ts';
 import { noteText } from './facts.ts';
 import { headline } from './headline.ts';

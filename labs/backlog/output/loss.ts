@@ -6,8 +6,8 @@
 import { nameOf, type Topic } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { type CompactionRisk, losesTombstones } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { lagOf } from '@mqlab/bench/capacity/drain/consumer.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { LongerRetention } from '@mqlab/bench/capacity/drain/retention.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { type Forecast, isRabbitMq } from '../forecast.ts';
 import { omissionsOf } from '../omissions.ts';
 import { compactionDuring, isKafka, mayReset, withoutValidOffset } from '../remedy/safeguards.ts';

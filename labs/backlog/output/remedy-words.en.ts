@@ -1,7 +1,7 @@
 /** The English text about loss, remedies and the rehearsal. */
 import type { Outcome, RemedyName } from '@mqlab/bench/capacity/drain/remedies.ts';
 import type { Loss } from '@mqlab/bench/capacity/drain/retention.ts';
-import type { Kill, Rehearsal } from '../rehearsal/rehearse.ts';
+import type { Kill, Rehearsal } from '../rehearsal/result.ts';
 import type { Role } from '../remedy/actions.ts';
 import { about, atMost, count, percent, size } from './quantities.ts';
 import { counted, time } from './units.en.ts';

@@ -1,15 +1,15 @@
 /** The Markdown report of `mqlab backlog --out`, with its charts. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { type Consumer, lagAt } from '@mqlab/bench/capacity/drain/consumer.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import { drawChart } from '@mqlab/reports/charts/draw.ts';
 import { markdownFence, markdownText } from '@mqlab/reports/escape.ts';
 import { formatInstant } from '@mqlab/reports/format.ts';
 import { withMark } from '@mqlab/reports/generated-files.ts';
 import { chartBlock, chartPath, markdownTable } from '@mqlab/reports/markdown-blocks.ts';
-import type { Rehearsal } from '../rehearsal/rehearse.ts';
+import type { Rehearsal } from '../rehearsal/result.ts';
 import type { Fact } from './facts.ts';
 import { headline } from './headline.ts';
 import { repairFacts } from './history.ts';

@@ -3,11 +3,11 @@ import { type Advice, type Remedy, threadsToKeepUp } from '@mqlab/bench/capacity
 import { compactionRisks } from '@mqlab/bench/capacity/drain/compaction.ts';
 import { type Consumer, lagOf, produceRateOf, slowestOf, utilizationOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { consumeRateFor } from '@mqlab/bench/capacity/drain/drain.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { keylessLagShare, usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { Forecast } from '../forecast.ts';
 import { omissionsOf } from '../omissions.ts';
-import type { Rehearsal } from '../rehearsal/rehearse.ts';
+import type { Rehearsal } from '../rehearsal/result.ts';
 import { startsOf } from '../remedy/actions.ts';
 import { procedureOf } from '../remedy/procedure.ts';
 import { isKafka } from '../remedy/safeguards.ts';

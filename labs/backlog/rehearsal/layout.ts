@@ -3,8 +3,8 @@ import { type Backlog, NO_KEY, type Partition } from '@mqlab/bench/capacity/drai
 import type { Consumer } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { evenShareOf, keylessHashOf, orderedKeysOf, queueOf } from '@mqlab/bench/capacity/drain/keys.ts';
 import { strideOf } from '@mqlab/bench/capacity/drain/layouts.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import type { Outcome } from '@mqlab/bench/capacity/drain/remedies.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import { evenFraction } from '../even-sequence.ts';
 
 const PARTITIONS_MAX = 256;

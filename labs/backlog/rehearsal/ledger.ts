@@ -1,4 +1,5 @@
 /** Writes the records of a rehearsal, and counts what becomes of them. */
+
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Store } from '../../catalog/backlog/app/store.ts';
 import { applyChecks } from '../../kit/checkers/check.ts';
@@ -9,20 +10,9 @@ import type { ProducerDriver } from '../../kit/drivers/driver.ts';
 import { Recorder } from '../../kit/history/history.ts';
 import type { AppProcess, Target } from '../../kit/targets/target.ts';
 import { LAYOUT } from './applications.ts';
+import type { Counts } from './result.ts';
 import type { Scaled } from './scale.ts';
 import { type Generated, traffic } from './traffic.ts';
-
-export interface Counts {
-  readonly produced: number;
-  /** The produced records without a key. */
-  readonly keyless: number;
-  readonly lost: number;
-  readonly duplicated: number;
-  /** The duplicates that the consumers dropped by their source offset. */
-  readonly deduplicated: number;
-  /** Within their key. Within their partition if they have no key, or the remedy promises that order. */
-  readonly reordered: number;
-}
 
 const SEND_RECORDS_MAX = 1000;
 

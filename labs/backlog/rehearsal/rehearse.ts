@@ -4,9 +4,10 @@
  *
  * Invariant: it never connects to the user's cluster.
  */
+
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { Environment } from '../../catalog/backlog/app/environment.ts';
 import { Places } from '../../kit/application/group-progress.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
@@ -15,28 +16,11 @@ import { openTarget } from '../../kit/targets/open-target.ts';
 import type { Target } from '../../kit/targets/target.ts';
 import type { Action, Role, Start } from '../remedy/actions.ts';
 import { applicationOf, DISPATCHER_POLLS, LAYOUT, pollRecordsOf } from './applications.ts';
-import { type Counts, Ledger } from './ledger.ts';
+import { Ledger } from './ledger.ts';
 import { launch, type Running } from './processes.ts';
+import type { Kill, Rehearsal } from './result.ts';
 import type { Scaled } from './scale.ts';
 import { workFactor } from './traffic.ts';
-
-export interface Kill {
-  readonly role: 'consumer' | 'dispatcher';
-  readonly seconds: number;
-}
-
-export interface Rehearsal extends Counts {
-  readonly run: Scaled;
-  /** Null if it had not caught up after twice the predicted time. */
-  readonly measuredSeconds: number | null;
-  /** The highest mean rate since the start, at the user's scale. */
-  readonly callsPerSecond: number;
-  /** The promises that the remedy broke. */
-  readonly failures: readonly ('loss' | 'order' | 'downstream')[];
-  readonly kills: readonly Kill[];
-  /** The lag by seconds. */
-  readonly points: readonly Point[];
-}
 
 export interface RehearsalOptions {
   readonly target: 'local' | 'sim';

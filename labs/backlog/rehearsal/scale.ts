@@ -16,9 +16,9 @@ import {
   workOf,
 } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { keylessHashOf } from '@mqlab/bench/capacity/drain/keys.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { busyByShares, busyQueues, handOver, type Queues } from '@mqlab/bench/capacity/drain/queues.ts';
 import { outcomeOf, type RemedyName, usesTemporaryTopic } from '@mqlab/bench/capacity/drain/remedies.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import type { Forecast } from '../forecast.ts';
 import { type Procedure, startsOf } from '../remedy/actions.ts';
 import { procedureOf } from '../remedy/procedure.ts';

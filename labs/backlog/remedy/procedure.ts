@@ -1,8 +1,8 @@
 /** Lists the actions of a sized remedy, in order. */
 import type { Remedy } from '@mqlab/bench/capacity/drain/advice.ts';
 import { consumersMax } from '@mqlab/bench/capacity/drain/layouts.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
 import { isByKey, queuesOf } from '@mqlab/bench/capacity/drain/remedies.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { Forecast } from '../forecast.ts';
 import { type Action, type Procedure, procedureWith, type Routing, type Start } from './actions.ts';
 import {

@@ -13,7 +13,7 @@ import {
 } from '@mqlab/bench/capacity/drain/advice.ts';
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { type CompactionRisk, compactionRisks } from '@mqlab/bench/capacity/drain/compaction.ts';
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { Forecast } from '../forecast.ts';
 import { KAFKA_DEFAULTS, type Settings, type TopicChange } from './actions.ts';
 

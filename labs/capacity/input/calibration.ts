@@ -8,13 +8,13 @@ import {
 } from '@mqlab/bench/capacity/cpu/calibrate.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
 import { LOAD_TEST_SCHEMA, predictionOf, questionOfTest } from '@mqlab/bench/capacity/load-test/result.ts';
-import { parseFile } from '@mqlab/bench/capacity/model/catalog.ts';
 import { type Calibration, COMPRESSIONS } from '@mqlab/bench/capacity/model/constants.ts';
 import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
 import { count } from '@mqlab/bench/capacity/words.ts';
 import { acksOf } from '@mqlab/bench/engine/generator.ts';
 import { CAUSES, type Cause } from '@mqlab/bench/engine/judge.ts';
+import { parseFile } from '@mqlab/bench/parse-file.ts';
 import { isBenchmark, savedBenchmark } from '@mqlab/bench/run/saved.ts';
 import { shapeValue } from '@mqlab/bench/run/settings.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';

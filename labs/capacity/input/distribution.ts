@@ -1,10 +1,10 @@
 /** Decides whether a plan is for the observed brokers, and so for the fullest of them, or assumes an even spread. */
 
-import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
 import { disksOf } from '@mqlab/bench/capacity/live-disks.ts';
 import type { Distribution } from '@mqlab/bench/capacity/model/balance/fullest.ts';
 import type { BrokerShares } from '@mqlab/bench/capacity/model/balance/shares.ts';
 import type { Hardware } from '@mqlab/bench/capacity/model/question.ts';
+import { maxBy } from '@mqlab/core/support/lists.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import { percent } from '../text.ts';
 import type { Load } from './load.ts';

@@ -1,10 +1,9 @@
 /** The load tests of the lab's two profiles, and that of `mqlab capacity --measure` without Java. */
-import type { Profile } from '../../kit/lab.ts';
 import type { MeasurePlan } from './measure.ts';
 
 const FRACTIONS = [0.25, 0.5, 0.75, 0.9];
 
-export const MEASURE_PLANS: Readonly<Record<Profile, MeasurePlan>> = {
+export const MEASURE_PLANS: Readonly<Record<'quick' | 'full', MeasurePlan>> = {
   quick: {
     sizes: [
       { recordBytes: 1024, pairs: 2, fractions: [0.25, 0.5, 0.9] },

@@ -1,10 +1,10 @@
 /** What a plan says about the fullest broker of a running cluster, and the reassignment that relieves it. */
 
-import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
 import { type BrokerUsage, pressureOf } from '@mqlab/bench/capacity/model/balance/broker-loads.ts';
 import type { Balance } from '@mqlab/bench/capacity/model/balance/fullest.ts';
 import type { Rebalance } from '@mqlab/bench/capacity/model/balance/remedy.ts';
 import { count, limitText, namesText } from '@mqlab/bench/capacity/words.ts';
+import { maxBy } from '@mqlab/core/support/lists.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import type { Answer } from '../result.ts';
 import { duration, percent, rate, size } from '../text.ts';

@@ -3,9 +3,9 @@
 import { idleCoresOf } from '@mqlab/bench/capacity/cpu/usage/usage-model.ts';
 import { extrapolationOf, LARGE_BATCHES, type Proposal } from '@mqlab/bench/capacity/model/advice.ts';
 import { sustainedCores } from '@mqlab/bench/capacity/model/constraints.ts';
-import { P99_MS_DEFAULT } from '@mqlab/bench/capacity/model/question.ts';
 import { hardwareFlags } from '@mqlab/bench/capacity/providers/order.ts';
 import { count } from '@mqlab/bench/capacity/words.ts';
+import { P99_MS_DEFAULT } from '@mqlab/bench/engine/latency-goal.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import { changeText, dependsOnCpu, isCpuMinor, proposalText } from '../advice.ts';

@@ -1,6 +1,7 @@
 /** The four layouts that drain a backlog, and the records that each partition gets in them. Pure. */
-import { maxBy } from '@mqlab/bench/capacity/drain/lists.ts';
+
 import { partitionForKey } from '@mqlab/core/client/murmur2.ts';
+import { maxBy } from '@mqlab/core/support/lists.ts';
 import type { Workload } from './parameters.ts';
 
 export const LAYOUTS = ['unchanged', 'more-consumers', 'round-robin', 'by-key'] as const;

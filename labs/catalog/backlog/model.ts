@@ -5,7 +5,7 @@
  * With a fast handler, the time that a consumer waits for its dispatcher counts too.
  */
 import { drainSeconds } from '@mqlab/bench/capacity/drain/drain.ts';
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { type DrainLayout, fullestOf, isForwarded, loadsOf, type PartitionLoad } from './layouts.ts';
 import type { Workload } from './parameters.ts';
 

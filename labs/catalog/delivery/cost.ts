@@ -6,8 +6,9 @@
  */
 
 import { join } from 'node:path';
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
+import { percentile } from '@mqlab/bench/measure/statistics.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';

@@ -1,5 +1,7 @@
 /** The metrics that the lab's text uses: mqlab's results, recorded results, and published numbers. */
-import { medianFigure, spreadOf } from '@mqlab/bench/measure/statistics.ts';
+
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
+import { spreadOf } from '@mqlab/bench/measure/statistics.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { entryOf, recordedFiguresOf } from '../../kit/recording.ts';
 import { type Kept, keptOfFewest } from './kept.ts';

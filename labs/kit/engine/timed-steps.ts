@@ -13,7 +13,7 @@ import { clientTitle } from '../drivers/versions.ts';
 import type { FigureVerdict, Lab, LabFigures } from '../lab.ts';
 import { isTimeout } from '../machine-load.ts';
 import { busyReason, measurementOf } from '../measured-claim.ts';
-import { FaultRefused } from '../targets/run-failure.ts';
+import { FaultRefused } from '../targets/external-nodes.ts';
 import type { Job } from './jobs.ts';
 import type { ScenarioResult } from './run-scenario.ts';
 

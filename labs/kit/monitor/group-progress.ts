@@ -1,5 +1,5 @@
 /** Computes the lag, owner, rates and trend of a group and of each of its partitions. */
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+
 import type { GroupDescription } from '@mqlab/core/client/admin/admin.ts';
 import {
   type CommitState,
@@ -10,6 +10,7 @@ import {
   totalOf,
 } from '@mqlab/core/client/admin/lag.ts';
 import { comparePartitions, keyOf, partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { type Facts, offsetsIn } from './facts.ts';
 import type { History, Series } from './history.ts';
 import { isStalled, lagAgeOf, type Outlook, outlookOf, type Pace, paceOf, sumSeries, worstOf } from './pace.ts';

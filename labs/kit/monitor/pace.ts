@@ -5,8 +5,8 @@
  * records that are processed but not yet committed would make a steady consumer look erratic.
  */
 import { drainSeconds } from '@mqlab/bench/capacity/drain/drain.ts';
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
 import { withoutSeek } from '@mqlab/core/client/admin/lag.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { Series } from './history.ts';
 
 export interface Pace {

@@ -9,7 +9,15 @@ import type { Ports } from '@mqlab/core/ports/ports.ts';
 import { Metadata } from '@mqlab/core/protocol/messages/03-metadata.ts';
 import { DescribeQuorum } from '@mqlab/core/protocol/messages/55-describe-quorum.ts';
 import { NodeLinks } from '@mqlab/core/rpc/node-links.ts';
-import type { PartitionState } from './target.ts';
+
+/** A partition as the cluster's metadata describes it. */
+export interface PartitionState {
+  /** Null if there is no leader. */
+  readonly leader: number | null;
+  readonly leaderEpoch: number;
+  readonly replicas: readonly number[];
+  readonly inSyncReplicas: readonly number[];
+}
 
 const ANSWER_MS_MAX = 1000;
 const METADATA_TOPIC = '__cluster_metadata';

@@ -15,11 +15,11 @@ import { addressText } from '@mqlab/core/ports/address.ts';
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visible } from '@mqlab/core/support/visible.ts';
 import { ClusterView } from './cluster-view.ts';
+import type { NodeCommands } from './node-command.ts';
 import { type CommandOptions, nodeCommandText, runNodeCommand } from './node-command.ts';
-import { FaultRefused } from './run-failure.ts';
-import type { NodeCommands, TargetNode } from './target.ts';
 
 const LIVE_MS_MAX = 60_000;
 const POLL_MS = 50;
@@ -28,13 +28,19 @@ const REREAD_MS = 500;
 /** How long replicas may take to rejoin the ISR after their broker is back. */
 const CATCH_UP_MS_MAX = 60_000;
 
-export interface ExternalNode extends TargetNode {
+export interface ExternalNode {
+  readonly id: number;
+  readonly isBroker: boolean;
+  readonly isController: boolean;
   readonly address: Address;
   /** The address at which the lab's clients reach it. */
   readonly proxyAddress: Address;
   isDown: boolean;
   isPaused: boolean;
 }
+
+/** A fault was not injected, because it could harm the other users of the cluster. */
+export class FaultRefused extends UsageError {}
 
 /** The start command succeeded, but the broker is not back yet. */
 export class NotJoinedError extends Error {}

@@ -23,6 +23,7 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { DriverGuard } from '../drivers/guarded-driver.ts';
 import { openDriver } from '../drivers/open-driver.ts';
+import type { PartitionState } from './cluster-view.ts';
 import { type ExternalNode, ExternalNodes } from './external-nodes.ts';
 import { type ExternalBroker, ExternalProxies } from './external-proxies.ts';
 import { externalVersion } from './external-version.ts';
@@ -33,7 +34,6 @@ import {
   type AppProcess,
   externalAbilities,
   findNode,
-  type PartitionState,
   type Target,
   type TargetSettings,
   UnsupportedByTarget,

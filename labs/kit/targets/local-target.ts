@@ -18,7 +18,7 @@ import type { ClientDriver, ClientName } from '../drivers/driver.ts';
 import { DriverGuard } from '../drivers/guarded-driver.ts';
 import { openDriver } from '../drivers/open-driver.ts';
 import { clientVersion } from '../drivers/versions.ts';
-import { ClusterView } from './cluster-view.ts';
+import { ClusterView, type PartitionState } from './cluster-view.ts';
 import { HostedNode } from './hosted-node.ts';
 import { LocalDisk } from './local-disk.ts';
 import { LocalNetwork } from './local-network.ts';
@@ -29,7 +29,6 @@ import {
   findNode,
   type LinkSpeed,
   type NodeDirection,
-  type PartitionState,
   SIMULATOR_ONLY,
   type Target,
   type TargetNode,

@@ -17,6 +17,16 @@ import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 const COMMAND_MS_MAX = 120_000;
 const OUTPUT_BYTES_MAX = 4096;
 
+/** Shell commands that act on a node of the external cluster. `{id}` is replaced with the node id. */
+export interface NodeCommands {
+  readonly kill?: string;
+  readonly start?: string;
+  readonly pause?: string;
+  readonly resume?: string;
+  /** `--allow-outage`: the commands run without a check that the cluster can lose the broker. */
+  readonly allowsOutage?: boolean;
+}
+
 export interface CommandOptions {
   /** Runs it in a separate session. Ctrl-C then reaches neither it nor a broker that it starts, but it cannot prompt. */
   readonly isDetached?: boolean;

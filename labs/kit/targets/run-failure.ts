@@ -1,8 +1,3 @@
-import { UsageError } from '@mqlab/core/support/usage-error.ts';
-
-/** A fault was not injected, because it could harm the other users of the cluster. */
-export class FaultRefused extends UsageError {}
-
 /** Ends a run on real processes when it times out or when its background code throws. */
 export class RunFailure {
   readonly #failed = Promise.withResolvers<never>();

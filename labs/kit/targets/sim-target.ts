@@ -16,6 +16,7 @@ import type { StartNode } from '@mqlab/core/sim-cluster/start-node.ts';
 import type { ClientDriver, ClientName } from '../drivers/driver.ts';
 import { mqlabDriver } from '../drivers/mqlab-driver.ts';
 import { clientVersion } from '../drivers/versions.ts';
+import type { PartitionState } from './cluster-view.ts';
 import { ClusterView } from './cluster-view.ts';
 import type {
   Ability,
@@ -24,7 +25,6 @@ import type {
   DiskPart,
   LinkSpeed,
   NodeDirection,
-  PartitionState,
   Target,
   TargetSettings,
 } from './target.ts';

@@ -8,6 +8,7 @@
  * - `can` reports unsupported faults in advance. They are never silently ignored.
  * - A node id may be omitted only if there is a single broker.
  */
+
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Network } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
@@ -15,10 +16,11 @@ import type { ClockSettings as ClockChange } from '@mqlab/core/ports/sim/process
 import type { InvariantViolation } from '@mqlab/core/sim-cluster/cluster-invariants.ts';
 import type { DiskPart, LinkSpeed, NodeDirection } from '@mqlab/core/sim-cluster/sim-cluster.ts';
 import type { ClientDriver, ClientName } from '../drivers/driver.ts';
-import type { Environment, NodeCommands } from '../environment.ts';
+import type { Environment } from '../environment.ts';
+import type { PartitionState } from './cluster-view.ts';
+import type { NodeCommands } from './node-command.ts';
 
 export { findNode } from '@mqlab/core/local-cluster/find-node.ts';
-export type { NodeCommands } from '../environment.ts';
 export type { ClockChange, DiskPart, InvariantViolation, LinkSpeed, NodeDirection };
 
 export type TargetKind = 'sim' | 'local' | 'external';
@@ -73,15 +75,6 @@ export interface TargetNode {
   readonly id: number;
   readonly isBroker: boolean;
   readonly isController: boolean;
-}
-
-/** A partition as the cluster's metadata describes it. */
-export interface PartitionState {
-  /** Null if there is no leader. */
-  readonly leader: number | null;
-  readonly leaderEpoch: number;
-  readonly replicas: readonly number[];
-  readonly inSyncReplicas: readonly number[];
 }
 
 export interface AppProcess {

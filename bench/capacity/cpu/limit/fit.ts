@@ -1,5 +1,5 @@
 /** Fits the costs with which the highest sustained load of each workload needs exactly the cores that it had. */
-import { P99_MS_DEFAULT } from '../../model/question.ts';
+import { P99_MS_DEFAULT } from '../../../engine/latency-goal.ts';
 import { leastSquares } from '../least-squares.ts';
 import usageCosts from '../usage/costs.json' with { type: 'json' };
 import { MEASURED_CORES, validationCores } from './limit-model.ts';

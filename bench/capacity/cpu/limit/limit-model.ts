@@ -2,9 +2,11 @@
  * The CPU time that brokers need at least to keep up within the latency goal. This sizes a cluster. The CPU time that
  * they use when they have more is in `../usage/`.
  */
+
+import { P99_MS_DEFAULT } from '../../../engine/latency-goal.ts';
 import { RECORDED_CONSTANTS } from '../../kafka/recorded.ts';
 import type { CpuCosts as BatchCosts } from '../../model/constants.ts';
-import { P99_MS_DEFAULT, type Question, type TopicLoad } from '../../model/question.ts';
+import type { Question, TopicLoad } from '../../model/question.ts';
 import usageCosts from '../usage/costs.json' with { type: 'json' };
 import costs from './costs.json' with { type: 'json' };
 import { type Conditions, FETCH_BYTES, type LimitWork, limitWorkOf } from './work.ts';

@@ -3,7 +3,7 @@
  *
  * When a leader fails, the next replica in the assignment leads. Several failures count as the sum of single ones.
  */
-import { maxBy, sum } from '../../drain/lists.ts';
+import { maxBy, sum } from '@mqlab/core/support/lists.ts';
 import { type ConstraintName, failedOf, sustainedCores, usableLink } from '../constraints.ts';
 import type { Question } from '../question.ts';
 import {

@@ -3,7 +3,7 @@
  *
  * Invariant: the result is never better than the plan for an even spread.
  */
-import { maxBy } from '../../drain/lists.ts';
+import { maxBy } from '@mqlab/core/support/lists.ts';
 import { type Question, scaled } from '../question.ts';
 import { type ClusterPlan, type Constraint, type Headroom, headroomOf } from '../size-cluster.ts';
 import { type BrokerUsage, currentLoads, pressureOf, type Resource } from './broker-loads.ts';

@@ -5,7 +5,7 @@
  * A disk has space for its new replicas before any of its old ones is deleted. One that is over its limit gets none.
  */
 import { murmur2 } from '@mqlab/core/client/murmur2.ts';
-import { maxBy, sum } from '../../drain/lists.ts';
+import { maxBy, sum } from '@mqlab/core/support/lists.ts';
 import type { Question } from '../question.ts';
 import { type BrokerLoad, BrokerLoads, type BrokerUsage, type DiskLoad, pressureOf } from './broker-loads.ts';
 import {

@@ -1,5 +1,5 @@
 /** Finds the least disruptive change that brings every broker of a running cluster within its limits. */
-import { largest, maxBy, sum } from '../../drain/lists.ts';
+import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
 import { CONSTRAINT_NAMES, firstFailing, usageOf } from '../constraints.ts';
 import { demandOf } from '../demand.ts';
 import type { Question } from '../question.ts';

@@ -4,7 +4,7 @@
  * Kafka applies the throttle to each broker, once as a leader, once as a follower and once between its directories.
  * All replication of a moving partition counts toward it, also that to the in-sync replicas (KIP-73).
  */
-import { largest, sum } from '../../drain/lists.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { usableLink } from '../constraints.ts';
 import type { Question } from '../question.ts';
 import { currentLoads } from './broker-loads.ts';

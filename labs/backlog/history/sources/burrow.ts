@@ -1,5 +1,5 @@
 /** Reads the responses of Burrow's HTTP API for a group: `/lag`, `/status` and the consumer detail. */
-import { largest, sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest, sum } from '@mqlab/core/support/lists.ts';
 import * as v from 'valibot';
 import { type Place, quoted } from './messages.ts';
 import { type Sheet, setOwner } from './sheet.ts';

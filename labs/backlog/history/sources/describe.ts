@@ -1,5 +1,5 @@
 /** Finds the readings in a pasted terminal session: tables of offsets between prompts, warnings and dates. */
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { headerOf, type Layout, likeliestLayout, type Row, resemblesRow, rowOf, wordsOf } from './describe-rows.ts';
 import { errorAt, type Place, quoted, where } from './messages.ts';
 import { isInRow, type Sheet, setOwner, type Track } from './sheet.ts';

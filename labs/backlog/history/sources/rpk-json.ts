@@ -1,5 +1,5 @@
 /** Reads `rpk group describe --format json`. */
-import { sum } from '@mqlab/bench/capacity/drain/lists.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import * as v from 'valibot';
 import type { Place } from './messages.ts';
 import { setValue } from './samples.ts';

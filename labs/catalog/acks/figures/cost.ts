@@ -5,8 +5,10 @@
  * Throughput is that of one producer with a window of records in flight, until the leader has them all. Latency is
  * measured at a fixed rate, from the intended send time.
  */
+
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
+import { percentile } from '@mqlab/bench/measure/statistics.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { untilDue } from '../../../kit/application/until-due.ts';

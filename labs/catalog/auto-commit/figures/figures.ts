@@ -3,7 +3,8 @@
  * pattern.
  */
 
-import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
+import { percentile } from '@mqlab/bench/measure/statistics.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { HeatMapChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table, TableCell } from '@mqlab/reports/run-data.ts';

@@ -3,8 +3,9 @@
  *
  * Invariant: the observation is bounded. A drain that outlasts it is extrapolated from the measured consume rates.
  */
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+
 import { sleep } from '@mqlab/core/ports/clock.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { ConsumerSettings, PolledRecord } from '../../../kit/drivers/driver.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { consume } from '../app/consumer.ts';

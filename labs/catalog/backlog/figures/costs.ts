@@ -1,7 +1,7 @@
 /** Measures what a fan-out gains with CPU-bound work, and what dispatch by key costs. */
 import { availableParallelism } from 'node:os';
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { Piscina } from 'piscina';
 import { measured } from '../../../kit/figures.ts';

@@ -3,7 +3,7 @@
  *
  * Invariant: a drain that never ends has a `-backlog` figure, but no `-drain` and no `-speed-up`.
  */
-import { largest } from '@mqlab/bench/capacity/drain/lists.ts';
+import { largest } from '@mqlab/core/support/lists.ts';
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';

@@ -6,8 +6,9 @@
  * each record's scheduled time.
  */
 
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
 import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { medianFigure, percentile } from '@mqlab/bench/measure/statistics.ts';
+import { percentile } from '@mqlab/bench/measure/statistics.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';

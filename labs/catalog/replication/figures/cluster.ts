@@ -8,7 +8,8 @@ import type { LogView, NodeView } from '@mqlab/core/broker/node-view.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { addressOf } from '@mqlab/core/client/client-config.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
-import type { AppProcess, PartitionState, Target } from '../../../kit/targets/target.ts';
+import type { PartitionState } from '../../../kit/targets/cluster-view.ts';
+import type { AppProcess, Target } from '../../../kit/targets/target.ts';
 
 const LOOK_MS = 20;
 const UNTIL_MS_MAX = 60_000;

@@ -1,5 +1,5 @@
 /** The reference for C56: what sendfile saves on this machine for a loop that only sends a cached file over loopback. */
-import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
 import { measureTransfer } from '@mqlab/bench/micro/transfer.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 

@@ -9,7 +9,8 @@
 import { randomFillSync } from 'node:crypto';
 import { closeSync, fdatasyncSync, openSync, readSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { median, medianFigure } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
+import { median } from '@mqlab/bench/measure/statistics.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { posix } from '@mqlab/core/ports/real/posix.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';

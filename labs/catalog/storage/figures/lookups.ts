@@ -7,7 +7,7 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { medianFigure } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
 import { Log } from '@mqlab/core/log/log.ts';
 import { DEFAULT_LOG_CONFIG } from '@mqlab/core/log/log-config.ts';
 import type { File, Files } from '@mqlab/core/ports/files.ts';
