@@ -1,6 +1,6 @@
 /** Finds the disk space that the brokers of a running cluster can use. */
 import type { LogDirDescription } from '@mqlab/core/client/admin/log-dirs.ts';
-import { sharersOf } from '../write-limit/volumes.ts';
+import { sharersOf } from '../common/write-limit/volumes.ts';
 import type { Disk } from './model/balance/placement.ts';
 import { sum } from './model/demand.ts';
 import type { Hardware } from './model/question.ts';

@@ -4,8 +4,8 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
-import { cleanUpOnSignals } from '../cleanup/with-cleanup.ts';
-import { warnIfBusy } from '../conditions.ts';
+import { cleanUpOnSignals } from '../common/cleanup/with-cleanup.ts';
+import { warnIfBusy } from '../common/measure/conditions.ts';
 import { benchCompareCommand, benchInstallCommand } from './compare.ts';
 import { benchCoresCommand } from './cores.ts';
 import { benchGoalsCommand } from './goals.ts';
@@ -42,7 +42,7 @@ export function benchCommand(openReport: ReportWriter, more: readonly Command[])
     .option('--json', 'Print one JSON object per result')
     .action(async (flags: { profile: string; out: string; json?: boolean }) => {
       const write = await openReport(flags.out, 'bench-micro');
-      const { runMicro } = await import('../micro/micro.ts');
+      const { runMicro } = await import('../internal/micro/micro.ts');
       const { formatQuantity } = await import('@mqlab/reports/index.ts');
       const progress = new Progress();
       const profile = oneOf('--profile', flags.profile, ['quick', 'full']);

@@ -5,7 +5,7 @@ import { oneOf, UsageError, wholeNumber } from '@mqlab/core/support/usage-error.
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
 import { Command } from 'commander';
-import { warnIfBusy } from '../conditions.ts';
+import { warnIfBusy } from '../common/measure/conditions.ts';
 import { withJsonName } from './json-names.ts';
 import { repeatable } from './repeatable.ts';
 import type { ReportWriter } from './report-writer.ts';
@@ -47,13 +47,13 @@ export function benchCompareCommand(openReport: ReportWriter): Command {
 
 async function compare(flags: CompareFlags, openReport: ReportWriter): Promise<void> {
   const write = await openReport(flags.out, 'bench-compare');
-  const { BENCH_PEERS: peers } = await import('../peers/peers.ts');
-  const { loadWorkloads } = await import('../compare/workload.ts');
+  const { BENCH_PEERS: peers } = await import('../internal/peers/peers.ts');
+  const { loadWorkloads } = await import('../internal/compare/workload.ts');
   const names = flags.workload.length > 0 ? flags.workload : WORKLOADS;
   const workloads = loadWorkloads(names);
   const production = workloads.find((workload) => 'client' in workload);
   if (production !== undefined) {
-    const { kafkaToolsMissing } = await import('../peers/kafka/tools.ts');
+    const { kafkaToolsMissing } = await import('../internal/peers/kafka/tools.ts');
     const obstacle = flags.tools ? kafkaToolsMissing() : 'Omit --no-tools.';
     if (obstacle !== null)
       throw new UsageError(`The workload ${production.name} needs Kafka’s performance tools. ${obstacle}`);
@@ -66,8 +66,8 @@ async function compare(flags: CompareFlags, openReport: ReportWriter): Promise<v
   const quick = flags.quick === true;
   const pairs =
     flags.pairs === undefined ? (quick ? PAIRS_QUICK : PAIRS) : wholeNumber('--pairs', flags.pairs, 1, PAIRS_MAX);
-  const { runCompare } = await import('../compare/run-compare.ts');
-  const { jsonLine } = await import('../compare/samples.ts');
+  const { runCompare } = await import('../internal/compare/run-compare.ts');
+  const { jsonLine } = await import('../internal/compare/samples.ts');
   await warnIfBusy();
   const progress = new Progress();
   const cautions: string[] = [];
@@ -127,7 +127,7 @@ export function benchInstallCommand(): Command {
     .description('Download a system to compare with, or Trogdor (needs Java 17 and Maven, or Go for kfake)')
     .argument('<name>', 'The system: kafka, rocketmq, artemis, kfake or trogdor')
     .action(async (name: string) => {
-      const { INSTALLS: installs } = await import('../peers/peers.ts');
+      const { INSTALLS: installs } = await import('../internal/peers/peers.ts');
       await installs[oneOf('bench install', name, Object.keys(installs))]!((line) => console.log(line));
     });
 }

@@ -1,7 +1,7 @@
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { Command } from 'commander';
-import { warnIfBusy } from '../conditions.ts';
+import { warnIfBusy } from '../common/measure/conditions.ts';
 
 /** The flags of `mqlab bench cores`. */
 interface CoresFlags {
@@ -27,8 +27,8 @@ async function run(flags: CoresFlags): Promise<void> {
     megabytes: wholeNumber('--megabytes', flags.megabytes, 1, 100_000),
     batchBytes: wholeNumber('--batch', flags.batch, 1100, 900_000),
   };
-  const { COST_RATIO_MAX, measureCores } = await import('../cores/cores.ts');
-  const { withMemoryReserve } = await import('../load/memory-reserve.ts');
+  const { COST_RATIO_MAX, measureCores } = await import('../internal/cores/cores.ts');
+  const { withMemoryReserve } = await import('../internal/load/memory-reserve.ts');
   await warnIfBusy();
   const progress = new Progress();
   const measured = await withMemoryReserve(() =>

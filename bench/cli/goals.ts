@@ -4,7 +4,7 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { oneOf, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
-import { warnIfBusy } from '../conditions.ts';
+import { warnIfBusy } from '../common/measure/conditions.ts';
 import { commitOf } from './against.ts';
 import { jsonName } from './json-names.ts';
 import { repeatable } from './repeatable.ts';
@@ -42,15 +42,15 @@ export function benchGoalsCommand(openReport: ReportWriter): Command {
 
 async function goals(flags: GoalsFlags, openReport: ReportWriter): Promise<void> {
   const write = await openReport(flags.out, 'bench-goals');
-  const { PEERS: peers } = await import('../peers/peers.ts');
-  const { parts } = await import('../goals/parts/parts.ts');
+  const { PEERS: peers } = await import('../internal/peers/peers.ts');
+  const { parts } = await import('../internal/goals/parts/parts.ts');
   const names = parts.map(({ name }) => name);
   for (const name of flags.part) oneOf('--part', name, names);
   const pairs = wholeNumber('--pairs', flags.pairs, 1, 100);
   if (flags.against !== undefined) needSources('bench goals --against');
   const against = flags.against === undefined ? undefined : await commitOf(flags.against);
-  const { runGoals } = await import('../goals/run-goals.ts');
-  const { formatGoal, formatLostGoals, formatOutcomes } = await import('../goals/report.ts');
+  const { runGoals } = await import('../internal/goals/run-goals.ts');
+  const { formatGoal, formatLostGoals, formatOutcomes } = await import('../internal/goals/report.ts');
   await warnIfBusy();
   const progress = new Progress();
   const quick = flags.quick === true;

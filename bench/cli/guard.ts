@@ -2,7 +2,7 @@ import { needSources } from '@mqlab/core/cli/kit/checkout.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { Command } from 'commander';
-import { warnIfBusy } from '../conditions.ts';
+import { warnIfBusy } from '../common/measure/conditions.ts';
 import { commitOf } from './against.ts';
 import { jsonName } from './json-names.ts';
 
@@ -41,7 +41,7 @@ async function guard(flags: GuardFlags): Promise<void> {
   const pairs = wholeNumber('--pairs', flags.pairs, 1, 100);
   const seconds = wholeNumber('--seconds', flags.seconds, 1, 60);
   const commit = await commitOf(flags.against);
-  const { runGuard } = await import('../guard/guard.ts');
+  const { runGuard } = await import('../internal/guard/guard.ts');
   await warnIfBusy();
   const progress = new Progress();
   try {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { GOALS, OTHER_RESULTS } from '../goals/goals.ts';
+import { GOALS, OTHER_RESULTS } from '../internal/goals/goals.ts';
 import { jsonName } from './json-names.ts';
 
 test('--json keeps the metric names of earlier releases', () => {

@@ -10,8 +10,8 @@ import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { warnIfUnreachable } from '@mqlab/core/cli/kit/unreachable.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import type { Command } from 'commander';
-import { withCleanup } from '../cleanup/with-cleanup.ts';
-import { readPayloadFile } from '../payload-file.ts';
+import { withCleanup } from '../common/cleanup/with-cleanup.ts';
+import { readPayloadFile } from '../common/workload/payload-file.ts';
 
 /**
  * `mqlab perf` measures a producer, a consumer or end-to-end latency on any cluster. It accepts the flags of

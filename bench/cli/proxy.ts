@@ -1,8 +1,8 @@
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
+import type { Spread } from '@mqlab/core/support/statistics.ts';
 import { wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { Command } from 'commander';
-import { warnIfBusy } from '../conditions.ts';
-import type { Spread } from '../measure/statistics.ts';
+import { warnIfBusy } from '../common/measure/conditions.ts';
 
 /** The flags of `mqlab bench proxy`. */
 interface ProxyFlags {
@@ -24,9 +24,9 @@ async function run(flags: ProxyFlags): Promise<void> {
   const pairs = wholeNumber('--pairs', flags.pairs, 1, 100);
   const measureMs = wholeNumber('--measure-ms', flags.measureMs, 100, 10_000);
   const { ADDED_LATENCY_MS_MAX, THROUGHPUT_RATIO_MIN, measureProxyOverhead } = await import(
-    '../proxy/proxy-overhead.ts'
+    '../internal/proxy/proxy-overhead.ts'
   );
-  const { withMemoryReserve } = await import('../load/memory-reserve.ts');
+  const { withMemoryReserve } = await import('../internal/load/memory-reserve.ts');
   await warnIfBusy();
   const progress = new Progress();
   const measured = await withMemoryReserve(() =>

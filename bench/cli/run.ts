@@ -3,7 +3,7 @@ import { serverFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import { command, type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { Command } from 'commander';
-import { TOPIC_PREFIX_HELP } from '../cleanup/topic-prefix.ts';
+import { TOPIC_PREFIX_HELP } from '../common/cleanup/topic-prefix.ts';
 import type { RunFlags } from '../run/request.ts';
 
 const outputFlags = (): Flag[] => [

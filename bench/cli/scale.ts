@@ -4,9 +4,9 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
-import { checkedTopicPrefix, TOPIC_PREFIX_HELP } from '../cleanup/topic-prefix.ts';
-import { withCleanup } from '../cleanup/with-cleanup.ts';
-import { warnIfBusy } from '../conditions.ts';
+import { checkedTopicPrefix, TOPIC_PREFIX_HELP } from '../common/cleanup/topic-prefix.ts';
+import { withCleanup } from '../common/cleanup/with-cleanup.ts';
+import { warnIfBusy } from '../common/measure/conditions.ts';
 import { withJsonName } from './json-names.ts';
 import type { ReportWriter } from './report-writer.ts';
 
@@ -43,7 +43,7 @@ export function benchScaleCommand(openReport: ReportWriter): Command {
 
 async function run(flags: ScaleFlags, openReport: ReportWriter): Promise<void> {
   const write = await openReport(flags.out, 'bench-scale');
-  const { runScale } = await import('../scale/run-scale.ts');
+  const { runScale } = await import('../internal/scale/run-scale.ts');
   const { formatQuantity } = await import('@mqlab/reports/index.ts');
   if (flags.commandConfig !== undefined) useCommandConfig(flags.commandConfig);
   const parts = new Set<string>(flags.only?.split(',') ?? PARTS);

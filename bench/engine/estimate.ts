@@ -5,7 +5,7 @@
  */
 import { RECORDS_OFFSET } from '@mqlab/core/protocol/record-batch.ts';
 import { sum } from '@mqlab/core/support/lists.ts';
-import { batchBytesMax } from '../write-limit/limit.ts';
+import { batchBytesMax } from '../common/write-limit/limit.ts';
 import type { TestTopic } from './generator.ts';
 
 export type GeneratorKind = 'local' | 'trogdor';

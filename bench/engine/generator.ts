@@ -1,9 +1,9 @@
 /** What a load generator is given, and what it measures. The steps and the verdict are the same for all generators. */
 import type { CompressionType } from '@mqlab/core/protocol/compression.ts';
 import { sum } from '@mqlab/core/support/lists.ts';
-import type { ClusterResources } from '../cleanup/cluster-resources.ts';
-import type { Payload } from '../payload.ts';
-import type { WriteGuard } from '../write-limit/write-guard.ts';
+import type { ClusterResources } from '../common/cleanup/cluster-resources.ts';
+import type { Payload } from '../common/workload/payload.ts';
+import type { WriteGuard } from '../common/write-limit/write-guard.ts';
 
 /** Of every producer, consumer and admin client of a load test, so that one quota limits them all. */
 export const CLIENT_ID = 'mqlab-load-test';

@@ -4,7 +4,7 @@
  * Invariant: the cluster is blamed only if no quota, client setting, rejection or delay of the generator explains it.
  */
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { ms, percent, rate } from '../quantities.ts';
+import { ms, percent, rate } from '../common/measure/quantities.ts';
 import {
   bytesPerSecondOf,
   type Measurement,

@@ -4,7 +4,7 @@
  * Invariant: a step that the write limit interrupts is not judged.
  */
 import { sum } from '@mqlab/core/support/lists.ts';
-import type { Payload } from '../payload.ts';
+import type { Payload } from '../common/workload/payload.ts';
 import type { GeneratorKind } from './estimate.ts';
 import { acksOf, type CreatedTopic, type Generator, type OpenGenerator, type Target } from './generator.ts';
 import { acknowledgedOf, FEW_CLIENTS, judge, type Step } from './judge.ts';

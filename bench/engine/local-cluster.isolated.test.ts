@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { expect, test } from 'vitest';
-import { mqlabBroker } from '../peers/mqlab/mqlab.ts';
+import { mqlabBroker } from '../internal/peers/mqlab/mqlab.ts';
 import { startLocalCluster } from './local-cluster.ts';
 
 const coresOf = (pid: number): string =>

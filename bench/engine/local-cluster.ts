@@ -7,9 +7,9 @@
 
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { findSystems, Session, type System } from '../compare/session.ts';
-import { kafka } from '../peers/kafka/kafka.ts';
-import { mqlabBroker } from '../peers/mqlab/mqlab.ts';
+import { findSystems, Session, type System } from '../internal/compare/session.ts';
+import { kafka } from '../internal/peers/kafka/kafka.ts';
+import { mqlabBroker } from '../internal/peers/mqlab/mqlab.ts';
 
 export const LOCAL_BROKERS = 3;
 

@@ -1,7 +1,7 @@
 /** The topics and the write limit of one run on a cluster. Use it inside `withCleanup`, which deletes the topics. */
-import { type ClusterAccess, ClusterResources, connectTo, EXPIRY } from '../cleanup/cluster-resources.ts';
-import { type Bound, type ClusterSpace, limitOf, withEarlierDisks } from '../write-limit/limit.ts';
-import { WriteGuard } from '../write-limit/write-guard.ts';
+import { type ClusterAccess, ClusterResources, connectTo, EXPIRY } from '../common/cleanup/cluster-resources.ts';
+import { type Bound, type ClusterSpace, limitOf, withEarlierDisks } from '../common/write-limit/limit.ts';
+import { WriteGuard } from '../common/write-limit/write-guard.ts';
 import { CLIENT_ID, type CreatedTopic, type Settings, type TestTopic } from './generator.ts';
 
 export interface ReservationOptions {

@@ -4,7 +4,7 @@
  * A quota belongs to a user and a `client.id`. So a Produce request without records gets the producers' throttle time.
  */
 import { Produce } from '@mqlab/core/protocol/messages/00-produce.ts';
-import { type ClusterAccess, connectTo } from '../cleanup/cluster-resources.ts';
+import { type ClusterAccess, connectTo } from '../common/cleanup/cluster-resources.ts';
 
 const PROBE_MS = 500;
 const EMPTY = { transactionalId: null, acks: 1, timeoutMs: 1000, topicData: [] };

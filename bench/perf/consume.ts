@@ -5,9 +5,9 @@
 import { securitySettings } from '@mqlab/core/client/client-security.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { registerCleanup } from '../cleanup/cleanups.ts';
-import { ClusterResources } from '../cleanup/cluster-resources.ts';
-import { monotonicMs } from '../load/monotonic.ts';
+import { registerCleanup } from '../common/cleanup/cleanups.ts';
+import { ClusterResources } from '../common/cleanup/cluster-resources.ts';
+import { monotonicMs } from '../common/measure/monotonic.ts';
 
 export interface ConsumePerfOptions {
   readonly topic: string;

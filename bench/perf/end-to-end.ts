@@ -6,9 +6,9 @@
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { Latencies, type LatencySummary } from '../load/latency.ts';
-import { monotonicMs } from '../load/monotonic.ts';
-import { randomTextPayload, valuesOf } from '../payload.ts';
+import { Latencies, type LatencySummary } from '../common/measure/latency.ts';
+import { monotonicMs } from '../common/measure/monotonic.ts';
+import { randomTextPayload, valuesOf } from '../common/workload/payload.ts';
 
 export interface EndToEndOptions {
   readonly topic: string;

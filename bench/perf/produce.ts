@@ -7,9 +7,9 @@
 import { once } from 'node:events';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { Latencies, type LatencySummary } from '../load/latency.ts';
-import { monotonicMs } from '../load/monotonic.ts';
-import { randomTextPayload, valuesOf } from '../payload.ts';
+import { Latencies, type LatencySummary } from '../common/measure/latency.ts';
+import { monotonicMs } from '../common/measure/monotonic.ts';
+import { randomTextPayload, valuesOf } from '../common/workload/payload.ts';
 
 export interface ProducePerfOptions {
   readonly topic: string;

@@ -1,8 +1,8 @@
 /** The answer of a benchmark in sentences. It claims no more than the steps show. */
 import { formatNumber } from '@mqlab/reports/format.ts';
+import { ms, percent, rate } from '../common/measure/quantities.ts';
 import { acksOf } from '../engine/generator.ts';
 import { acknowledgedOf, causeOf, type Step, shortfallText } from '../engine/judge.ts';
-import { ms, percent, rate } from '../quantities.ts';
 import { areComparable, hasEnoughRounds, isOpenEnded, roundsNeeded } from './ranking.ts';
 import { countedRounds, mainStep, type Point, type Ranking, type Run } from './result.ts';
 

@@ -7,7 +7,7 @@ import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { formatInstant } from '@mqlab/reports/format.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
-import { commandLine } from '../cleanup/command-line.ts';
+import { commandLine } from '../common/cleanup/command-line.ts';
 import { rankingSentences } from './answer.ts';
 import { rankingOf } from './ranking.ts';
 import { reportFiles, reportPaths } from './report.ts';

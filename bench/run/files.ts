@@ -4,12 +4,12 @@ import { checkValues } from '@mqlab/core/ports/real/file-limits.ts';
 import { parseJavaProperties } from '@mqlab/core/support/java-properties.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';
+import { isOpenMessaging, openMessagingWorkload } from '../common/workload/openmessaging.ts';
+import { workloadValues } from '../common/workload/openmessaging-values.ts';
+import { type Payload, packed } from '../common/workload/payload.ts';
+import { parseYaml } from '../common/workload/yaml.ts';
 import type { GeneratorKind } from '../engine/estimate.ts';
 import { type Scope, type Sorted, sortSettings } from '../engine/settings.ts';
-import { isOpenMessaging, openMessagingWorkload } from '../openmessaging.ts';
-import { workloadValues } from '../openmessaging-values.ts';
-import { type Payload, packed } from '../payload.ts';
-import { parseYaml } from '../yaml.ts';
 import { type ShapeName, shapeValue } from './settings.ts';
 
 export interface WorkloadFile extends Sorted {

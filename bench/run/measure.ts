@@ -1,10 +1,10 @@
 /** Runs the rounds of a benchmark, and keeps every finished step. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { measureRounds, type Round } from '../common/measure/rounds.ts';
 import { type OpenGenerator, recordsPerSecondOf } from '../engine/generator.ts';
 import type { Step } from '../engine/judge.ts';
 import { clientTestFactor, Load } from '../engine/load.ts';
 import type { Reservation } from '../engine/reservation.ts';
-import { measureRounds, type Round } from '../measure/rounds.ts';
 import type { Request } from './request.ts';
 import { medianRound, type Point, type Run, runOf } from './result.ts';
 import { QUOTA_WINDOW_SECONDS, type Role, type RoleStep, type RunRole, searchLimit, testClientsOf } from './search.ts';

@@ -3,10 +3,10 @@
 import { sum } from '@mqlab/core/support/lists.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { counted } from '@mqlab/reports/format.ts';
+import { ms, quantity, rate, size } from '../common/measure/quantities.ts';
+import { boundText, type ClusterSpace, excessOf, limitOf, plannedNeeds } from '../common/write-limit/limit.ts';
 import { logBytesOfRuns, type Run, TROGDOR_STEP_SECONDS } from '../engine/estimate.ts';
 import { bytesPerSecondOf, recordsPerSecondOf } from '../engine/generator.ts';
-import { ms, quantity, rate, size } from '../quantities.ts';
-import { boundText, type ClusterSpace, excessOf, limitOf, plannedNeeds } from '../write-limit/limit.ts';
 import type { Request } from './request.ts';
 import { typicalSteps } from './search.ts';
 import type { Workload } from './workload.ts';

@@ -2,10 +2,10 @@
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';
+import { ms, quantity, rate } from '../common/measure/quantities.ts';
+import type { Round } from '../common/measure/rounds.ts';
 import { bytesPerSecondOf } from '../engine/generator.ts';
 import { resultText } from '../engine/judge.ts';
-import type { Round } from '../measure/rounds.ts';
-import { ms, quantity, rate } from '../quantities.ts';
 import type { Observer } from './measure.ts';
 import type { Request } from './request.ts';
 import { ROLE_TITLES, runText } from './tables.ts';

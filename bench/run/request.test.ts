@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { afterAll, expect, test } from 'vitest';
-import { valuesOf } from '../payload.ts';
+import { valuesOf } from '../common/workload/payload.ts';
 import { noticeOf } from './notice.ts';
 import { type RunFlags, requestOf } from './request.ts';
 import { workloadOf } from './workload.ts';

@@ -1,8 +1,8 @@
 /** Reads the result of an earlier `mqlab bench run`, for `bench diff` and the planner. */
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import * as v from 'valibot';
+import { parseFile } from '../common/workload/parse-file.ts';
 import { CAUSES } from '../engine/judge.ts';
-import { parseFile } from '../parse-file.ts';
 import { BENCHMARK_SCHEMA, type BenchmarkResult } from './result.ts';
 
 const amount = v.pipe(v.number(), v.finite(), v.minValue(0));

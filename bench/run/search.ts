@@ -4,9 +4,10 @@
  * Invariants: the result is a function of the steps so far, so an interrupted search has one too. A load counts as
  * confirmed only after a long step. The number of steps is bounded.
  */
+
+import { rate } from '../common/measure/quantities.ts';
 import { FEW_CLIENTS, type Step } from '../engine/judge.ts';
 import { type RunStep, testClients } from '../engine/load.ts';
-import { rate } from '../quantities.ts';
 
 /**
  * `quota` is a step that outlasts a quota's window. `more-clients` has twice the clients, and `control` is the same load

@@ -1,12 +1,12 @@
 /** The two places where a benchmark runs: the user's cluster, and mqlab brokers on this machine. */
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { counted } from '@mqlab/reports/format.ts';
-import { findSystems } from '../compare/session.ts';
+import type { ClusterSpace } from '../common/write-limit/limit.ts';
 import { type LocalCluster, startLocalCluster } from '../engine/local-cluster.ts';
 import { Reservation } from '../engine/reservation.ts';
 import { localSpace, usersSite } from '../engine/site.ts';
-import { mqlabBroker } from '../peers/mqlab/mqlab.ts';
-import type { ClusterSpace } from '../write-limit/limit.ts';
+import { findSystems } from '../internal/compare/session.ts';
+import { mqlabBroker } from '../internal/peers/mqlab/mqlab.ts';
 import type { Request, RunFlags } from './request.ts';
 import type { BenchmarkResult } from './result.ts';
 import { brokersNeeded } from './workload.ts';

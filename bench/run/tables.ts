@@ -3,8 +3,8 @@
 import { blocksText, hanging } from '@mqlab/core/cli/kit/blocks.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { counted, formatNumber } from '@mqlab/reports/format.ts';
+import { ms, percent, quantity, rate } from '../common/measure/quantities.ts';
 import { acknowledgedOf, resultText } from '../engine/judge.ts';
-import { ms, percent, quantity, rate } from '../quantities.ts';
 import { limitText, missedText, sentShare } from './answer.ts';
 import { type BenchmarkResult, countedRounds, mainStep, type Point, type Run } from './result.ts';
 import type { Role, RoleStep } from './search.ts';

@@ -5,10 +5,10 @@ import { TOPIC_CONFIGS } from '@mqlab/core/log/log-config.ts';
 import { type CompressionType, compress } from '@mqlab/core/protocol/compression.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { counted, formatNumber } from '@mqlab/reports/format.ts';
+import { ORDERS } from '../common/workload/orders.ts';
+import { meanBytes, type Payload, valuesOf } from '../common/workload/payload.ts';
 import type { Settings, TestTopic } from '../engine/generator.ts';
 import { byScope, checkedClients } from '../engine/settings.ts';
-import { ORDERS } from '../orders.ts';
-import { meanBytes, type Payload, valuesOf } from '../payload.ts';
 import type { Request, Variant } from './request.ts';
 import { recordRate, risksOf, SHAPE, type ShapeName, shapeValue } from './settings.ts';
 

@@ -124,7 +124,7 @@ async function keysOf(flags: BacklogFlags): Promise<Pick<Given, 'keys' | 'sequen
   const share = parsed(flags, 'hotKey', (flag, text) => numberWithin(flag, text, { min: 0, max: 1, unit: 'share' }));
   if (share !== null) return { keys: share === 0 ? [] : [{ hash: 0, label: '', share }] };
   if (flags.input === undefined) return { keys: null };
-  const { sharedInputWithNotes } = await import('../kit/records-file/input.ts');
+  const { sharedInputWithNotes } = await import('@mqlab/bench/common/records-file/input.ts');
   const { records, notes } = await sharedInputWithNotes({
     file: flags.input,
     key: flags.key,

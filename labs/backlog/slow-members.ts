@@ -2,8 +2,8 @@
 import type { Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { atSpeed, lagOf, secondsOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { currentLayout } from '@mqlab/bench/capacity/drain/layouts.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
 import { largest } from '@mqlab/core/support/lists.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import type { Situation } from './situation.ts';
 
 export interface SlowMember {

@@ -2,7 +2,7 @@
 
 import type { Hardware } from '@mqlab/bench/capacity/model/question.ts';
 import { count, shortDuration } from '@mqlab/bench/capacity/words.ts';
-import { percent, quantity, rate, size } from '@mqlab/bench/quantities.ts';
+import { percent, quantity, rate, size } from '@mqlab/bench/common/measure/quantities.ts';
 import { MONTH_SECONDS, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
 import { counted, formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';

@@ -28,7 +28,7 @@ export function benchSimCommand(): Command {
     .option('--json', 'Print the result as one JSON object')
     .action(async (flags: SimFlags) => {
       const { measureSimSpeed, STANDARD } = await import('../kit/engine/sim-speed.ts');
-      const { thisMachine } = await import('@mqlab/bench/machine.ts');
+      const { thisMachine } = await import('@mqlab/bench/common/measure/machine.ts');
       const write = outputFile(join(flags.out, 'bench-sim.json'), 'bench-sim');
       const progress = new Progress();
       const speed = await measureSimSpeed({

@@ -1,7 +1,7 @@
 /** `mqlab check --init`: prints what mqlab finds, and writes it to a commented config file. */
 
 import { writeFileSync } from 'node:fs';
-import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { withCleanup } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';

@@ -1,7 +1,7 @@
 /** Runs `mqlab check`: prints the result, and writes the reports. */
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { STOPPED, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { STOPPED, withCleanup } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';

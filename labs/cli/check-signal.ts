@@ -1,6 +1,6 @@
 /** The end of `mqlab check` after a signal. */
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
+import { STOPPED } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';
 import { closingLines } from '../check/service/report/network.ts';

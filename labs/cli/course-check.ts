@@ -1,6 +1,6 @@
 /** Runs `mqlab course check`. */
 import { join } from 'node:path';
-import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { withCleanup } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { fields, paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';

@@ -1,7 +1,7 @@
 /** Runs `mqlab course serve` until a signal. It prints `ready HOST:PORT` to stdout, and everything else to stderr. */
 import { join, resolve } from 'node:path';
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
+import { withCleanup } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { sayReady } from '@mqlab/core/cli/kit/fixture-flags.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';

@@ -2,8 +2,8 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
-import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { withCleanup } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
+import { findRabbitmq } from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { fields, paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { note, sayJson } from '@mqlab/core/cli/kit/output.ts';

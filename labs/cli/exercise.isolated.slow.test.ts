@@ -10,7 +10,7 @@ import { textOf } from '../exercises/text.ts';
 import * as run from './exercise-run.ts';
 
 // Debian's rabbitmq-server is found whatever the PATH is.
-vi.mock('@mqlab/bench/peers/rabbitmq/server.ts', async (original) => ({
+vi.mock('@mqlab/bench/internal/peers/rabbitmq/server.ts', async (original) => ({
   ...(await original<object>()),
   findRabbitmq: () => ({ isThere: false, why: '' }),
 }));

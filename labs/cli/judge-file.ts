@@ -10,7 +10,6 @@ import { SEED_DEFAULT } from '../kit/engine/search.ts';
 import { environmentOf } from '../kit/environment.ts';
 import type { ParameterValues } from '../kit/parameters/parameter.ts';
 import { parseValues } from '../kit/parameters/values.ts';
-import { nameInput, sharedInput } from '../kit/records-file/input.ts';
 import type { TargetKind } from '../kit/targets/target.ts';
 import type { Side } from '../kit/user-lab/file/application.ts';
 import { setupOf } from '../kit/user-lab/file/definition.ts';

@@ -1,6 +1,6 @@
 /** `mqlab lab`. The labs are imported on demand, so that other commands start quickly. */
-import { TOPIC_PREFIX_HELP } from '@mqlab/bench/cleanup/topic-prefix.ts';
-import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { TOPIC_PREFIX_HELP } from '@mqlab/bench/common/cleanup/topic-prefix.ts';
+import { withCleanup } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { ruled } from '@mqlab/core/cli/kit/flags.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { wrap } from '@mqlab/core/support/wrap.ts';

@@ -1,7 +1,7 @@
 /** The child process of the package's `runLabFile`. It receives one request, sends the result as JSON, and exits. */
 import { once } from 'node:events';
 import { resolve } from 'node:path';
-import { withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { withCleanup } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { expected, mapOf, object, oneOf, text } from '@mqlab/reports/schema.ts';
 import * as v from 'valibot';
 import { RUNS_MAX } from '../kit/engine/search.ts';

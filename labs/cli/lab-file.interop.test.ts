@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { kafkaClasspath } from '@mqlab/bench/peers/kafka/classpath.ts';
+import { kafkaClasspath } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { expect, test } from 'vitest';
@@ -43,7 +43,7 @@ test('with acks=1, three real brokers and three Apache Kafka brokers lose a reco
 }, async ({ skip, onTestFinished }) => {
   const java = kafkaClasspath();
   if ('missing' in java) skip(java.missing);
-  const script = fileURLToPath(new URL('../../bench/peers/kafka/kafka-cluster.ts', import.meta.url));
+  const script = fileURLToPath(new URL('../../bench/internal/peers/kafka/kafka-cluster.ts', import.meta.url));
   const cluster = (action: string) => promisify(execFile)(process.execPath, [script, action, join(directory, 'kafka')]);
   onTestFinished(async () => void (await cluster('down')));
   const { stdout } = await cluster('up');

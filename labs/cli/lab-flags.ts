@@ -1,13 +1,13 @@
 /** The flags of `mqlab lab run`, and their conversion to an `Environment`. */
 
-import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import type { NodeCommands } from '@mqlab/bench/common/broker-kill/node-command.ts';
+import { checkedTopicPrefix } from '@mqlab/bench/common/cleanup/topic-prefix.ts';
 import { assignmentsOf } from '@mqlab/core/cli/kit/assignments.ts';
 import { checkedCommandConfig } from '@mqlab/core/cli/kit/command-ports.ts';
 import type { FlagRules } from '@mqlab/core/cli/kit/flags.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Environment } from '../kit/environment.ts';
-import type { NodeCommands } from '../kit/targets/node-command.ts';
 import { isNamedStarter } from '../kit/user-lab/starters.ts';
 
 export interface RunFlags {
@@ -87,7 +87,7 @@ async function inputOf({ input, key, encoding }: RunFlags): Promise<Environment[
     ...(key === undefined ? {} : { key }),
     ...(encoding === undefined ? {} : { encoding }),
   };
-  const { sharedInputWithNotes } = await import('../kit/records-file/input.ts');
+  const { sharedInputWithNotes } = await import('@mqlab/bench/common/records-file/input.ts');
   for (const each of (await sharedInputWithNotes(options)).notes) note(each);
   return options;
 }

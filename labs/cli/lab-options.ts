@@ -1,5 +1,5 @@
 /** The options that every kind of `mqlab lab run` takes from its flags: a lab, a user's file, or a sweep. */
-import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/common/cleanup/topic-prefix.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { oneOf, UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';

@@ -1,7 +1,7 @@
 /** `mqlab lab run` without `--replay`: runs labs, writes their reports and prints the result. */
 
 import { join, relative } from 'node:path';
-import { messageOf } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { messageOf } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { note, say } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';

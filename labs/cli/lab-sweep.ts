@@ -1,6 +1,6 @@
 /** `mqlab lab run NAME --sweep`. After Ctrl-C or an error, it still reports the finished points. */
 import { join, relative } from 'node:path';
-import { messageOf, STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { messageOf, STOPPED } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { assignmentsOf } from '@mqlab/core/cli/kit/assignments.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { jsonLine, note, say } from '@mqlab/core/cli/kit/output.ts';

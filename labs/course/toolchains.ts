@@ -7,7 +7,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { basePython } from '@mqlab/bench/toolchains/python.ts';
+import { basePython } from '@mqlab/bench/common/toolchains/python.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Language } from '../exercises/catalog.ts';
 import type { Lang } from '../exercises/text.ts';

@@ -1,5 +1,5 @@
 /** The words that take the place of Kafka's in an exercise on RabbitMQ. The English table determines the type. */
-import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
+import { howToInstall } from '@mqlab/bench/common/programs/install-advice.ts';
 import type { Obstacle, Symptom } from '../check/service/symptom.ts';
 import type { Lang } from './text.ts';
 

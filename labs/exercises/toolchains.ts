@@ -6,7 +6,7 @@
 
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { basePython } from '@mqlab/bench/toolchains/python.ts';
+import { basePython } from '@mqlab/bench/common/toolchains/python.ts';
 import { hasText, readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import type { Language } from './catalog.ts';
 import { PROJECTS } from './projects.ts';

@@ -1,6 +1,6 @@
 /** Runs compilers and package managers in a learner's directory, for the exercises and the course. */
-import { runTool, type ToolResult } from '@mqlab/bench/toolchains/build.ts';
-import { QUICK_JAVAC, QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { runTool, type ToolResult } from '@mqlab/bench/common/toolchains/build.ts';
+import { QUICK_JAVAC, QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Words } from './words.ts';
 

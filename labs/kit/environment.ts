@@ -6,9 +6,9 @@
  * then changes only the command, this type and the target.
  */
 
+import type { NodeCommands } from '@mqlab/bench/common/broker-kill/node-command.ts';
+import { type InputOptions, type InputRecord, sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import type { ParameterValues } from './parameters/parameter.ts';
-import { type InputOptions, type InputRecord, sharedInput } from './records-file/input.ts';
-import type { NodeCommands } from './targets/node-command.ts';
 
 export interface Environment {
   /** external: a comma-separated list of `HOST:PORT`. */

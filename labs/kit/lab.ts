@@ -8,6 +8,7 @@
  * and the prose about its subject is in `labs/questions/`.
  */
 
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import type {
   ClientSettings,
@@ -30,7 +31,6 @@ import type { Experiment } from './experiment/experiment.ts';
 import type { Recorder } from './history/history.ts';
 import type { MeasuredClaim } from './measured-claim.ts';
 import type { LabParameters, LabText, ParameterValues } from './parameters/parameter.ts';
-import type { InputRecord } from './records-file/input.ts';
 import type { Condition } from './story/condition.ts';
 import type { Summarize } from './summary.ts';
 import type { SystemRules } from './systems.ts';

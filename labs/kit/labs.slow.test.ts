@@ -4,6 +4,8 @@
  *
  * Tests that apply to one lab only are next to that lab. `npm run labs` searches further, and shrinks.
  */
+
+import { nameInput } from '@mqlab/bench/common/records-file/input.ts';
 import { describe, expect, test } from 'vitest';
 import { SEED_DEFAULT } from './engine/lab-runner.ts';
 import { tokenOfRun } from './engine/replay-token.ts';
@@ -11,7 +13,6 @@ import { runReplay } from './engine/run-replay.ts';
 import { planOf, seedOf } from './engine/search.ts';
 import { SHRUNK_PLANS } from './engine/shrunk-plans.ts';
 import type { Lab, Scenario, Variant } from './lab.ts';
-import { nameInput } from './records-file/input.ts';
 import { labNames, loadLab } from './registry.ts';
 import { input, planNumber, simulate, violationsIn } from './test/simulated-plans.ts';
 import { coverageOf, decide } from './verdict.ts';

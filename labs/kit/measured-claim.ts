@@ -4,7 +4,7 @@
  * Invariant: judging is a pure function of the measurements, and each claim has inputs that make it differ from its
  * expected verdict. `measured-claims.test.ts` checks this for every lab.
  */
-import { spreadOf } from '@mqlab/bench/measure/statistics.ts';
+import { spreadOf } from '@mqlab/core/support/statistics.ts';
 import { formatQuantity, formatSpread } from '@mqlab/reports/format.ts';
 import type { ClaimVerdict, Measurement } from '@mqlab/reports/run-data.ts';
 import type { Comparison, Sampled } from './noise.ts';

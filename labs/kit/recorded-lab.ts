@@ -5,8 +5,8 @@
  * An experiment that does not finish throws, so a slow machine never changes a verdict.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { entryOf, type LabRecorder, type Recording, recordedOn } from '@mqlab/bench/common/measure/recording.ts';
 import type { FigureContext } from './lab.ts';
-import { entryOf, type LabRecorder, type Recording, recordedOn } from './recording.ts';
 
 export interface Observed<Result> {
   readonly result: Result;

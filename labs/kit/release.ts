@@ -1,2 +1,2 @@
 /** Re-exported for existing deep imports. */
-export * from '@mqlab/bench/release.ts';
+export * from '@mqlab/bench/common/measure/release.ts';

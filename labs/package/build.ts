@@ -7,7 +7,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
-import { readManifest } from '@mqlab/bench/release.ts';
+import { readManifest } from '@mqlab/bench/common/measure/release.ts';
 import { type OutputOptions, type RolldownOptions, rolldown } from 'rolldown';
 import { phrasesInSources, SHIPPED_PHRASES } from '../check/service/secrets/phrasebook.ts';
 import { bundlePage } from '../console/bundle-page.ts';

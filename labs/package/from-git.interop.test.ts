@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { thisRelease } from '@mqlab/bench/release.ts';
+import { thisRelease } from '@mqlab/bench/common/measure/release.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { required, runAsUser, systemNode } from './test/run-as-user.ts';
 

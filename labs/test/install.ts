@@ -2,11 +2,11 @@
 // caches. Java, Maven, Go and Python must be installed. Exits with 1 if a step fails, after it has run the others.
 
 import { join, resolve } from 'node:path';
-import { type Missing, runTool } from '@mqlab/bench/toolchains/build.ts';
-import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
-import { resolveJars } from '@mqlab/bench/toolchains/java.ts';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
-import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
+import { type Missing, runTool } from '@mqlab/bench/common/toolchains/build.ts';
+import { goBinaries } from '@mqlab/bench/common/toolchains/go.ts';
+import { resolveJars } from '@mqlab/bench/common/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { pythonEnvironment } from '@mqlab/bench/common/toolchains/python.ts';
 import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
 import { CLIENTS } from '@mqlab/core/test/registry/clients.ts';
 import { buildPrograms, type Language } from '../check/harness/programs.ts';
@@ -70,7 +70,7 @@ const LISTS: readonly (readonly Step[])[] = [
   ],
   [
     ['franz-go', () => goBinaries(at('core/test/foreign/go'))],
-    ['kfake', () => goBinaries(at('bench/peers/kfake/go'))],
+    ['kfake', () => goBinaries(at('bench/internal/peers/kfake/go'))],
     corpus('go'),
     registryClient('go'),
   ],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { compareRunData } from '../../compare/report.ts';
-import { productionWorkloads } from '../../compare/workload.ts';
-import { kafka } from '../../peers/kafka/kafka.ts';
+import { compareRunData } from '../../internal/compare/report.ts';
+import { productionWorkloads } from '../../internal/compare/workload.ts';
+import { kafka } from '../../internal/peers/kafka/kafka.ts';
 import { constantsOfRun, PLANNER_WORKLOADS } from './constants-of-run.ts';
 
 const PRODUCE: Record<string, number[]> = { json: [2, 4, 6], replicated: [12, 20, 22], 'tls-replicated': [3, 3, 3] };

@@ -1,9 +1,9 @@
 /** Derives the planner's constants from Apache Kafka's results in the production workloads. */
 import type { BenchRunData } from '@mqlab/reports/run-data.ts';
-import { BACKGROUND_LOAD } from '../../compare/report.ts';
-import { REFERENCE } from '../../compare/samples.ts';
-import { PAYLOAD_SETTING } from '../../compare/tools/production.ts';
-import { DRAIN_CPU, LOG_RATIO, PRODUCE_CPU, WITHOUT_JIT } from '../../compare/tools/tool-run.ts';
+import { BACKGROUND_LOAD } from '../../internal/compare/report.ts';
+import { REFERENCE } from '../../internal/compare/samples.ts';
+import { PAYLOAD_SETTING } from '../../internal/compare/tools/production.ts';
+import { DRAIN_CPU, LOG_RATIO, PRODUCE_CPU, WITHOUT_JIT } from '../../internal/compare/tools/tool-run.ts';
 import { COMPRESSIONS, type Constant, type Constants, type CpuCosts } from '../model/constants.ts';
 
 const PRODUCE = PRODUCE_CPU + WITHOUT_JIT;

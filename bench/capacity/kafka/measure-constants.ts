@@ -5,11 +5,11 @@
  * The result is CPU time and not throughput, so the speed of the client and of the disk does not enter it.
  */
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
-import { runCompare } from '../../compare/run-compare.ts';
-import { loadWorkloads } from '../../compare/workload.ts';
-import type { Payload } from '../../payload.ts';
-import { kafka } from '../../peers/kafka/kafka.ts';
-import { kafkaToolsMissing } from '../../peers/kafka/tools.ts';
+import type { Payload } from '../../common/workload/payload.ts';
+import { runCompare } from '../../internal/compare/run-compare.ts';
+import { loadWorkloads } from '../../internal/compare/workload.ts';
+import { kafka } from '../../internal/peers/kafka/kafka.ts';
+import { kafkaToolsMissing } from '../../internal/peers/kafka/tools.ts';
 import type { Constants } from '../model/constants.ts';
 import { constantsOfRun, PLANNER_WORKLOADS } from './constants-of-run.ts';
 

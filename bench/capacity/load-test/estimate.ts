@@ -1,8 +1,8 @@
 /** Estimates what a load test writes, and leaves out the steps that do not fit its limit. */
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { boundText, excessOf, type Need, sizeText } from '../../common/write-limit/limit.ts';
 import { type GeneratorKind, logBytesOfRuns, type Run } from '../../engine/estimate.ts';
 import type { TestTopic } from '../../engine/generator.ts';
-import { boundText, excessOf, type Need, sizeText } from '../../write-limit/limit.ts';
 import { runsOf, type Schedule } from './steps.ts';
 
 /** Returns the size of one replica of the topic, if every step is sustained and the highest ones are repeated. */

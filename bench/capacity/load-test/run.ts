@@ -1,13 +1,13 @@
 /** Runs a load test on a cluster: creates its topics, runs the steps and the phases, and deletes the topics. */
 
-import { connectTo } from '../../cleanup/cluster-resources.ts';
+import { connectTo } from '../../common/cleanup/cluster-resources.ts';
+import type { Budget } from '../../common/write-limit/budget.ts';
+import { type Need, placedNeeds } from '../../common/write-limit/limit.ts';
 import type { GeneratorKind } from '../../engine/estimate.ts';
 import type { CreatedTopic, OpenGenerator, TestTopic } from '../../engine/generator.ts';
 import type { Step } from '../../engine/judge.ts';
 import { Load } from '../../engine/load.ts';
 import { Reservation, type ReservationOptions } from '../../engine/reservation.ts';
-import type { Budget } from '../../write-limit/budget.ts';
-import { type Need, placedNeeds } from '../../write-limit/limit.ts';
 import { type FittedSchedule, fitSchedule, logBytesOf } from './estimate.ts';
 import { checkPlacement } from './phases/broker-watch.ts';
 import { type PhaseOptions, type PhasesRun, runPhases, skippedPhases } from './phases/run-phases.ts';

@@ -10,7 +10,7 @@ import {
 } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import * as v from 'valibot';
-import { parseFile } from '../../parse-file.ts';
+import { parseFile } from '../../common/workload/parse-file.ts';
 import { type Instance, PROVIDERS, type Provider } from '../providers/providers.ts';
 import type { Prices } from './question.ts';
 

@@ -2,7 +2,7 @@
 
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en, inEnglish, joined } from '@mqlab/reports/language/bilingual.ts';
-import { ORDERS } from '../../orders.ts';
+import { ORDERS } from '../../common/workload/orders.ts';
 import { cpuScaleOf, LIMIT_COSTS } from '../cpu/limit/limit-model.ts';
 import { DAY_SECONDS } from '../inputs.ts';
 import { needsStoragePlugin, volumeNearLimit } from '../providers/limits.ts';

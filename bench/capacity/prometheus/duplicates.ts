@@ -5,9 +5,10 @@
  * do not tell, because evenly loaded brokers have almost equal ones. Two targets are duplicates if their counters agree
  * and they have the same process start time. Without a start time, they need the same `instance` or `pod`.
  */
+
+import type { Labels, Sample } from '../../common/prometheus/query.ts';
+import { namedLike, type Reader } from '../../common/prometheus/reader.ts';
 import type { Meter } from './meters.ts';
-import type { Labels, Sample } from './query.ts';
-import { namedLike, type Reader } from './reader.ts';
 
 export interface Targets {
   /** The labels of one target per broker. */

@@ -4,7 +4,7 @@
  * A name does not tell a counter from a gauge. `…_bytesinpersec` is the meter's Count under Confluent's rules, and its
  * OneMinuteRate under others. The samples decide: a counter decreases only when its broker restarts.
  */
-import { named, namedLike, type Reader } from './reader.ts';
+import { named, namedLike, type Reader } from '../../common/prometheus/reader.ts';
 
 export interface Meter {
   readonly name: string;

@@ -4,9 +4,9 @@ import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
-import { clustersBy, isClusterLabel, isReplicaLabel, selectedLabels } from './labels.ts';
-import type { Labels } from './query.ts';
-import type { Reader } from './reader.ts';
+import { clustersBy, isClusterLabel, isReplicaLabel, selectedLabels } from '../../common/prometheus/labels.ts';
+import type { Labels } from '../../common/prometheus/query.ts';
+import type { Reader } from '../../common/prometheus/reader.ts';
 
 /** These too differ among the brokers of one cluster. */
 const BROKER_LABEL = /broker|zone|rack|version|revision|pool|(^|_)az$|^(kafka_|server_)?id$/i;

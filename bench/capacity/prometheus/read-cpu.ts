@@ -6,9 +6,9 @@
  * topic, or that has replicated data.
  */
 import { type Bilingual, en, type Part } from '@mqlab/reports/language/bilingual.ts';
+import { named, namedLike, type Reader } from '../../common/prometheus/reader.ts';
 import type { Targets } from './duplicates.ts';
 import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, REQUEST_METRICS, rateOf, TOPIC_METRICS } from './meters.ts';
-import { named, namedLike, type Reader } from './reader.ts';
 import type { Coverage, Window } from './windows.ts';
 
 /** Rates are per second, summed over the brokers. */

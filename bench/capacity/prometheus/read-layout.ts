@@ -1,6 +1,7 @@
 /** Reads partitions, replicas and groups from kafka_exporter, or else from the JMX exporter's metrics per partition. */
+
+import { named, namedLike, type Reader } from '../../common/prometheus/reader.ts';
 import { PER_TOPIC } from './meters.ts';
-import { named, namedLike, type Reader } from './reader.ts';
 
 /** Each map is by topic. */
 export interface Layout {

@@ -8,17 +8,17 @@
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import type { Labels, Query } from '../../common/prometheus/query.ts';
+import { named, Reader } from '../../common/prometheus/reader.ts';
 import type { BrokerShares } from '../model/balance/shares.ts';
 import { sum } from '../model/demand.ts';
 import { type TopicRates, withoutDeleted } from './deleted-topics.ts';
 import { findTargets } from './duplicates.ts';
 import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, rateOf, TOPIC_METRICS } from './meters.ts';
 import { checkOneCluster } from './one-cluster.ts';
-import type { Labels, Query } from './query.ts';
 import { type BrokerMetrics, type CpuReading, readCpu, withoutCpu } from './read-cpu.ts';
 import { readLayout } from './read-layout.ts';
 import { readShares } from './read-shares.ts';
-import { named, Reader } from './reader.ts';
 import { type Coverage, coverageOf, findWindow, type Window } from './windows.ts';
 
 /** A value is undefined if no exporter reports it. Rates are averages per second over the whole period. */

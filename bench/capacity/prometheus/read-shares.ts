@@ -1,9 +1,10 @@
 /** Reads each broker's share of the load in the last complete window, because leaders and replicas move over time. */
+
+import { namedLike } from '../../common/prometheus/reader.ts';
 import type { BrokerShares } from '../model/balance/shares.ts';
 import { sum } from '../model/demand.ts';
 import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, rateOf, TOPIC_METRICS } from './meters.ts';
 import type { BrokerMetrics } from './read-cpu.ts';
-import { namedLike } from './reader.ts';
 
 const NAMING_LABELS = ['pod', 'instance'];
 

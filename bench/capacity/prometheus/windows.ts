@@ -4,8 +4,9 @@
  * Invariant: a window that was not scraped throughout counts neither as traffic nor as silence. A topic without samples
  * in a window that was scraped had no traffic.
  */
+
+import type { Reader } from '../../common/prometheus/reader.ts';
 import { sum } from '../model/demand.ts';
-import type { Reader } from './reader.ts';
 
 export interface Window {
   readonly seconds: number;

@@ -8,8 +8,8 @@ import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { formatStorage, propertiesText, SMALL_JVM, STARTED, serverArgs } from '../../peers/kafka/node.ts';
-import { type RunningServer, startServer } from '../../start-server.ts';
+import { type RunningServer, startServer } from '../../common/programs/start-server.ts';
+import { formatStorage, propertiesText, SMALL_JVM, STARTED, serverArgs } from '../../internal/peers/kafka/node.ts';
 
 export interface LimitedCluster {
   readonly bootstrap: string;

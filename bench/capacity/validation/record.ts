@@ -1,6 +1,6 @@
 /** Runs the validation and appends the result to `recorded.json`: `node bench/capacity/validation/record.ts`. */
 import { writeFileSync } from 'node:fs';
-import { withCleanup } from '../../cleanup/with-cleanup.ts';
+import { withCleanup } from '../../common/cleanup/with-cleanup.ts';
 import { RECORDED_VALIDATION } from './recorded.ts';
 import { cannotValidate, runValidation } from './validate.ts';
 

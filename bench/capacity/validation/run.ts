@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
-import { cleanUpOnSignals } from '../../cleanup/with-cleanup.ts';
+import { cleanUpOnSignals } from '../../common/cleanup/with-cleanup.ts';
 import { sum } from '../model/demand.ts';
 import { VALIDATED } from '../model/warnings.ts';
 import { predict, type Setup } from './cases.ts';

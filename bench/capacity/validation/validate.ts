@@ -4,9 +4,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { registerCleanup } from '../../cleanup/cleanups.ts';
-import { killOnExit } from '../../kill-on-exit.ts';
-import { kafkaClasspath } from '../../peers/kafka/classpath.ts';
+import { registerCleanup } from '../../common/cleanup/cleanups.ts';
+import { killOnExit } from '../../common/programs/kill-on-exit.ts';
+import { kafkaClasspath } from '../../internal/peers/kafka/classpath.ts';
 import { DEFAULT_POLICY } from '../model/question.ts';
 import type { Case, ValidationRun } from './cases.ts';
 

@@ -1,8 +1,8 @@
 /** Generates the load on this machine, with the mqlab client in one thread per core. */
 import { availableParallelism } from 'node:os';
 import { sum } from '@mqlab/core/support/lists.ts';
-import { Latencies } from '../../load/latency.ts';
-import { monotonicMs } from '../../load/monotonic.ts';
+import { Latencies } from '../../common/measure/latency.ts';
+import { monotonicMs } from '../../common/measure/monotonic.ts';
 import { acksOf, type Generator, type Measurement, overloadOf, type Target } from '../generator.ts';
 import type { Counts } from './clients.ts';
 import { linkMeter } from './link-usage.ts';

@@ -7,7 +7,7 @@
  * Invariants (no coordinated omission): a record's latency counts from the time when it was due, also if too many
  * records were outstanding to send it then. After `finish`, every due record is in a histogram exactly once.
  */
-import { Latencies } from '../../load/latency.ts';
+import { Latencies } from '../../common/measure/latency.ts';
 
 export interface PacerOptions {
   readonly recordsPerSecond: number;

@@ -6,8 +6,8 @@
  */
 import { monitorEventLoopDelay, performance } from 'node:perf_hooks';
 import { parentPort } from 'node:worker_threads';
-import { monotonicMs } from '../../load/monotonic.ts';
-import { isOpen } from '../../write-limit/budget.ts';
+import { monotonicMs } from '../../common/measure/monotonic.ts';
+import { isOpen } from '../../common/write-limit/budget.ts';
 import { Clients, type Counts, type ThreadTask } from './clients.ts';
 import { Pacer } from './pacer.ts';
 

@@ -7,8 +7,8 @@
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { registerCleanup } from '../../cleanup/cleanups.ts';
-import { monotonicMs } from '../../load/monotonic.ts';
+import { registerCleanup } from '../../common/cleanup/cleanups.ts';
+import { monotonicMs } from '../../common/measure/monotonic.ts';
 import type { Target } from '../generator.ts';
 import type { Share } from './shares.ts';
 import type { Commands } from './thread.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { budgetOf } from '../../write-limit/budget.ts';
+import { budgetOf } from '../../common/write-limit/budget.ts';
 import { recordBytesMax } from '../estimate.ts';
 import { Overrun } from './overrun.ts';
 import { topicWith } from './test/topic.ts';

@@ -5,8 +5,8 @@
  * Invariant: sizes that are late or missing only make the test stop sooner.
  */
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
-import { boundText, excessOf, placedNeeds } from '../../write-limit/limit.ts';
-import type { WriteGuard } from '../../write-limit/write-guard.ts';
+import { boundText, excessOf, placedNeeds } from '../../common/write-limit/limit.ts';
+import type { WriteGuard } from '../../common/write-limit/write-guard.ts';
 import { recordBytesMax, TROGDOR_MARGIN_SECONDS } from '../estimate.ts';
 import type { ProducerSlot } from './layout.ts';
 

@@ -8,7 +8,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { posixWord } from '@mqlab/core/support/shell-word.ts';
-import { type RegisteredCleanup, registerCleanup } from '../../cleanup/cleanups.ts';
+import { type RegisteredCleanup, registerCleanup } from '../../common/cleanup/cleanups.ts';
 import type { Coordinator, TaskSpec, TaskState } from './coordinator.ts';
 
 export type TaskStates = ReadonlyMap<string, TaskState>;

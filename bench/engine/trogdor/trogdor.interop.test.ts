@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { LoadTestResult } from '../../capacity/load-test/result.ts';
 import { MAX_BYTES } from '../../capacity/load-test/test/overshoot.ts';
-import { trogdorJars } from '../../peers/trogdor/install.ts';
+import { trogdorJars } from '../../internal/peers/trogdor/install.ts';
 import type { Observations, Remains } from './test/scenarios.ts';
 
 const SCENARIOS = fileURLToPath(new URL('test/scenarios.ts', import.meta.url));

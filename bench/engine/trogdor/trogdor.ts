@@ -1,6 +1,6 @@
 /** The load generator that runs a workload on the agents of Apache Kafka's Trogdor. */
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { registerCleanup } from '../../cleanup/cleanups.ts';
+import { registerCleanup } from '../../common/cleanup/cleanups.ts';
 import type { Generator, OpenGenerator, Target } from '../generator.ts';
 import { findAgents } from './agents.ts';
 import { Coordinator, coordinatorUrl } from './coordinator.ts';

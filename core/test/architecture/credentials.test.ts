@@ -9,7 +9,7 @@ const OPEN = {
     core/ports/ core/client/canonical-bootstrap.ts core/faults/link/ core/faults/proxy/broker-routes.ts core/testing/
     labs/kit/faults/ labs/kit/targets/life-ports.ts labs/kit/targets/external-proxies.ts`,
   "mqlab's own data": `
-    bench/load/null- bench/micro/ core/broker/ core/cli/metrics/ core/local-cluster/free-ports.ts core/registry/
+    bench/internal/load/null- bench/internal/micro/ core/broker/ core/cli/metrics/ core/local-cluster/free-ports.ts core/registry/
     core/sim-replicas/ labs/catalog/ labs/exercises/support/ labs/kit/application/ reports/serve.ts`,
   'stubs, and relays whose clients log in themselves': `
     labs/check/service/isolation/ labs/check/service/rig/ labs/check/service/simulation/

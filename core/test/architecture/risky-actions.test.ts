@@ -25,7 +25,7 @@ const RULES: readonly Rule[] = [
       (/\b(?:killBroker|pauseBroker|nodeCommands|NodeCommands|nodeCommandText)\b(?!\()/.test(code) &&
         RUNS_PROGRAMS.test(code)),
     allowed: {
-      'the mechanism': 'labs/kit/targets/external-nodes.ts labs/kit/targets/node-command.ts',
+      'the mechanism': 'bench/common/broker-kill/external-nodes.ts bench/common/broker-kill/node-command.ts',
     },
     flagged: [
       'await runNodeCommand(flags.killBroker, 1);',
@@ -47,15 +47,15 @@ const RULES: readonly Rule[] = [
         code,
       ),
     allowed: {
-      'the mechanism': 'bench/cleanup/cluster-resources.ts',
+      'the mechanism': 'bench/common/cleanup/cluster-resources.ts',
       'the broker and the client': 'core/broker/ core/client/ core/protocol/ labs/course/serve/',
       'a topic that the user spelled out': 'core/cli/commands/topics.ts labs/console/changes/plans.ts',
       "a lab's clients, which reach a user's cluster only through the namespace": 'labs/catalog/ labs/kit/drivers/',
       "the user's cluster goes to ClusterResources, and mqlab's own does not": `
         bench/engine/reservation.ts labs/check/service/brokers/kafka/cluster.ts`,
       'a broker that mqlab has started': `
-        bench/capacity/cpu/ bench/capacity/validation/ bench/compare/ bench/cores/ bench/hot-path/ bench/peers/
-        bench/scale/many-partitions.ts core/cli/broker/start-topics.ts
+        bench/capacity/cpu/ bench/capacity/validation/ bench/internal/compare/ bench/internal/cores/ bench/internal/hot-path/ bench/internal/peers/
+        bench/internal/scale/many-partitions.ts core/cli/broker/start-topics.ts
         core/sim-cluster/ core/testing/start-topics.ts labs/exercises/backlog/solution/ labs/playground/`,
     },
     flagged: ['await admin.createTopics([topic]);', 'calls.atController(CreateTopics, body)', 'resources.keep();'],
@@ -78,7 +78,7 @@ const RULES: readonly Rule[] = [
       'one directory that all runs share': `
         core/cli/broker/zookeeper-peers.ts core/cli/mqlab.js core/testing/test-process.ts
         labs/kit/targets/node-hosts.ts labs/package/start-image/code-directory.ts`,
-      'unlinks the file as soon as it is open': 'labs/kit/targets/node-command.ts',
+      'unlinks the file as soon as it is open': 'bench/common/broker-kill/node-command.ts',
       "a maintainer's script, whose logs must stay": 'labs/check/defaults/',
       'inside a scratch directory': 'labs/check/harness/rabbitmq.ts',
     },
@@ -89,14 +89,14 @@ const RULES: readonly Rule[] = [
     title: 'every child process is passed to killOnExit',
     bypasses: (code) => RUNS_PROGRAMS.test(code) && count(code, STARTS_PROCESS) > count(code, /\bkillOnExit\(/g),
     allowed: {
-      'the mechanism': 'bench/kill-on-exit.ts',
+      'the mechanism': 'bench/common/programs/kill-on-exit.ts',
       'exits when its pipe to the parent closes': `
-        bench/micro/transfer.ts core/local-cluster/node-process.ts core/testing/test-process.ts
+        bench/internal/micro/transfer.ts core/local-cluster/node-process.ts core/testing/test-process.ts
         labs/check/service/isolation/namespace.ts labs/package/lab-file/run-lab-file.ts`,
       'exits within seconds':
-        'bench/load/page-cache.ts core/ports/real/listing.ts labs/check/service/isolation/routes.ts',
+        'bench/internal/load/page-cache.ts core/ports/real/listing.ts labs/check/service/isolation/routes.ts',
       'is meant to outlive mqlab': `
-        bench/peers/kafka/kafka-cluster.ts core/cli/broker/daemon.ts labs/kit/targets/node-command.ts`,
+        bench/internal/peers/kafka/kafka-cluster.ts core/cli/broker/daemon.ts bench/common/broker-kill/node-command.ts`,
       'is the mqlab command itself':
         'core/cli/mqlab.js labs/check/harness/run-check.ts labs/package/first-run/child.js',
     },

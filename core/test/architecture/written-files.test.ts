@@ -15,12 +15,12 @@ const ALLOWED = {
     'labs/course/workspace.ts labs/exercises/workspace.ts labs/exercises/toolchains.ts',
   "the learner's program": 'labs/course/stages/',
   'temporary directories': `
-    bench/cleanup/journal.ts bench/capacity/validation/ bench/compare/tools/ bench/load/ bench/micro/
-    bench/peers/ bench/revision/ bench/scale/
+    bench/common/cleanup/journal.ts bench/capacity/validation/ bench/internal/compare/tools/ bench/internal/load/ bench/internal/micro/
+    bench/internal/peers/ bench/internal/revision/ bench/internal/scale/
     core/cli/broker/ labs/catalog/ labs/check/harness/ labs/check/service/rig/real/machine.ts
     labs/check/service/stores/sqlite/copy.ts labs/console/study.ts labs/kit/targets/`,
   "mqlab's caches": `
-    bench/toolchains/ core/cli/image-code.ts core/cli/mqlab.js core/cli/start-image labs/check/service/stores/existing/own-entries.ts
+    bench/common/toolchains/ core/cli/image-code.ts core/cli/mqlab.js core/cli/start-image labs/check/service/stores/existing/own-entries.ts
     labs/cli/check-cache.ts labs/cli/check-seal.ts labs/playground/engine/ reports/charts/plot-cache.ts`,
   "the maintainers' scripts, which write into the checkout": `
     bench/capacity/cpu/ labs/check/defaults/ labs/cli/record/ labs/package/ reports/study/record.ts

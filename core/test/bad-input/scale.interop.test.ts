@@ -2,12 +2,12 @@
 // connections are idle, some are in the middle of a frame, and some wait for records.
 
 import { readFileSync } from 'node:fs';
-import { median } from '@mqlab/bench/measure/statistics.ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Produce } from '../../protocol/messages/00-produce.ts';
 import { Fetch } from '../../protocol/messages/01-fetch.ts';
 import { Metadata } from '../../protocol/messages/03-metadata.ts';
 import { CreateTopics } from '../../protocol/messages/19-create-topics.ts';
+import { median } from '../../support/statistics.ts';
 import {
   batchOf,
   createTopic,

@@ -4,7 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { SMALL_CLEANER } from '@mqlab/bench/peers/kafka/node.ts';
+import { SMALL_CLEANER } from '@mqlab/bench/internal/peers/kafka/node.ts';
 import { HANDLERS } from '../../broker/handlers/all.ts';
 import { AUTHORIZER } from '../../broker/security/test/guarded-broker.ts';
 import { SaslHandshake } from '../../protocol/messages/17-sasl-handshake.ts';

@@ -1,4 +1,4 @@
-import { median } from '@mqlab/bench/measure/statistics.ts';
+import { median } from '../../support/statistics.ts';
 /**
  * The record of one leader kill: the broker, its roles, and how long each of its partitions accepted no writes. Times
  * are milliseconds since the kill. A gap ends with the first acknowledgement that follows both the election and a

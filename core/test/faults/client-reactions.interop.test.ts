@@ -20,7 +20,7 @@ import { javaClient, kafkajsClient, librdkafkaClient } from './clients.ts';
 import { type Fixture, run, startFixture } from './fixture.ts';
 
 const WAIT = { timeout: 40_000, interval: 25 };
-const KAFKA_CLUSTER = fileURLToPath(new URL('../../../bench/peers/kafka/kafka-cluster.ts', import.meta.url));
+const KAFKA_CLUSTER = fileURLToPath(new URL('../../../bench/internal/peers/kafka/kafka-cluster.ts', import.meta.url));
 const curlMissing =
   spawnSync('curl', ['--version']).error === undefined ? undefined : 'curl is not installed. Run: apt-get install curl';
 

@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import kafkajs from 'kafkajs';
 import { kafkaClasspath } from '../foreign/java.ts';
 import { interpreter } from '../foreign/python.ts';

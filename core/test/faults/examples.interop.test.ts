@@ -2,8 +2,8 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { QUICK_GO } from '@mqlab/bench/toolchains/go.ts';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { QUICK_GO } from '@mqlab/bench/common/toolchains/go.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { skipped } from '../foreign/harness.ts';
 import { interpreter } from '../foreign/python.ts';

@@ -1,7 +1,12 @@
-// One Apache Kafka node in a temporary directory, for tests that compare mqlab with it. `bench/peers/kafka` starts it.
+// One Apache Kafka node in a temporary directory, for tests that compare mqlab with it. `bench/internal/peers/kafka` starts it.
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { type KafkaSettings, nodeSettings, SMALL_CLEANER, startKafkaNode } from '@mqlab/bench/peers/kafka/node.ts';
+import {
+  type KafkaSettings,
+  nodeSettings,
+  SMALL_CLEANER,
+  startKafkaNode,
+} from '@mqlab/bench/internal/peers/kafka/node.ts';
 import { freePorts } from '../../local-cluster/free-ports.ts';
 import { removeScratch, scratchDirectory } from '../../ports/real/scratch-directory.ts';
 

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { kafkaVersion } from '@mqlab/bench/peers/kafka/classpath.ts';
+import { kafkaVersion } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
 import { CONTROLLER_GUARDS, GUARDS } from '../../broker/guards/all.ts';
 import { CONTROLLER_HANDLERS, HANDLERS } from '../../broker/handlers/all.ts';
 import type { TallyEntry } from '../../broker/telemetry/request-tally.ts';

@@ -1,7 +1,7 @@
 // Tests the broker with franz-go. The checks are in go/.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
+import { goBinaries } from '@mqlab/bench/common/toolchains/go.ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { disposeClean } from './data-folder.ts';
 import { type ForeignBroker, skipped, startBroker } from './harness.ts';

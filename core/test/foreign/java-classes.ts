@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { QUICK_JAVAC } from '@mqlab/bench/toolchains/jvm.ts';
+import { QUICK_JAVAC } from '@mqlab/bench/common/toolchains/jvm.ts';
 
 const directory = fileURLToPath(new URL('java/', import.meta.url));
 const cacheDir = fileURLToPath(new URL('../../../node_modules/.cache/mqlab/', import.meta.url));

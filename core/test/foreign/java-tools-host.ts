@@ -1,7 +1,7 @@
 // The shared JVM that runs Kafka's command-line tools (java/KafkaTools.java). It starts with the first call and exits
 // with this process. A call that times out kills the JVM and all calls in it. The next call starts a new one.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 
 export interface JavaResult {
   /** Null if the call timed out. */

@@ -1,8 +1,8 @@
-// Runs Apache Kafka's command-line tools, most of them in one shared JVM. `bench/peers/kafka/classpath.ts` finds the jars.
+// Runs Apache Kafka's command-line tools, most of them in one shared JVM. `bench/internal/peers/kafka/classpath.ts` finds the jars.
 // With MQLAB_JAVA=1, missing jars are downloaded.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { installKafka, kafkaClasspath as kafkaJars } from '@mqlab/bench/peers/kafka/classpath.ts';
+import { installKafka, kafkaClasspath as kafkaJars } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
 import { withOwnClasses } from './java-classes.ts';
 import { type JavaResult, JavaToolsHost, javaAlone } from './java-tools-host.ts';
 

@@ -2,7 +2,7 @@
 // `npm run test:install` created, or python3.
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { existingPython } from '@mqlab/bench/toolchains/python.ts';
+import { existingPython } from '@mqlab/bench/common/toolchains/python.ts';
 
 const directory = fileURLToPath(new URL('python/', import.meta.url));
 const suiteMsMax = 120_000;

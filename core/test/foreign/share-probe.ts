@@ -1,6 +1,6 @@
 // Apache Kafka's share consumers in one JVM (java/ShareProbe.java), each driven call by call.
 import { type ChildProcess, spawn } from 'node:child_process';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { kafkaClasspath } from './java.ts';
 
 export interface Delivered {

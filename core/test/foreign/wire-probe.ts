@@ -1,7 +1,7 @@
 // A client built from Apache Kafka's message classes (java/WireProbe.java). It encodes requests and decodes responses
 // at exactly the given version, as JSON with Kafka's field names. One JVM serves all brokers and connections.
 import { type ChildProcess, spawn } from 'node:child_process';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import type { AnyApi } from '../../rpc/request-codec.ts';
 import { kafkaClasspath } from './java.ts';
 import { type Body, fill, type Json } from './wire-json.ts';

@@ -1,10 +1,10 @@
 // Runs a small Java application in a separate JVM, which never outlives the test process. Kafka's command-line tools are
 // in ../foreign/java.ts.
 import { type ChildProcess, spawn } from 'node:child_process';
-import type { JavaApplication } from '@mqlab/bench/toolchains/java.ts';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import type { JavaApplication } from '@mqlab/bench/common/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 
-export { type JavaApplication, javaApplication } from '@mqlab/bench/toolchains/java.ts';
+export { type JavaApplication, javaApplication } from '@mqlab/bench/common/toolchains/java.ts';
 
 const outputCharsMax = 1 << 20;
 

@@ -10,11 +10,11 @@ import { once } from 'node:events';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { buildOnce, cachePath, type Missing, runTool } from '@mqlab/bench/toolchains/build.ts';
-import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
-import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
-import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
+import { buildOnce, cachePath, type Missing, runTool } from '@mqlab/bench/common/toolchains/build.ts';
+import { goBinaries } from '@mqlab/bench/common/toolchains/go.ts';
+import { javaApplication } from '@mqlab/bench/common/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { pythonEnvironment } from '@mqlab/bench/common/toolchains/python.ts';
 
 type Built = { readonly command: readonly string[] } | Missing;
 

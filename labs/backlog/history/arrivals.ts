@@ -7,8 +7,8 @@
 import type { Cycle } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { trafficUntil } from '@mqlab/bench/capacity/drain/cycle.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
 import { largest, sum } from '@mqlab/core/support/lists.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import { before, type Curve, geometric, increaseOf, listOf, spanOf } from './curve.ts';
 import { type Repetition, repetitionOf } from './period.ts';
 import { trendOf } from './trend.ts';

@@ -1,7 +1,7 @@
 /** Tells a delay from a backlog. The consumers of a delay topic process each record when it reaches a certain age. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
 import { largest } from '@mqlab/core/support/lists.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import { type Curve, fitOf } from './curve.ts';
 
 /** Commits that are five seconds apart make any record appear this old. */

@@ -3,8 +3,8 @@ import { nameOf, type Partition } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { lagOf, produceRateOf } from '@mqlab/bench/capacity/drain/consumer.ts';
 import { partitioned } from '@mqlab/bench/capacity/drain/keys.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
 import { largest, sum } from '@mqlab/core/support/lists.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import { POLL_INTERVAL_SECONDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import { assumedTopic, placedKeys, rateOfOneConsumer } from '../numbers.ts';
 import {

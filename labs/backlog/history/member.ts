@@ -1,7 +1,7 @@
 /** The state of one member in saved readings: its speed, whether it keeps up, and its partitions that do not move. */
 import type { Point } from '@mqlab/bench/capacity/drain/backlog.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
 import { largest, sum } from '@mqlab/core/support/lists.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import { COMMIT_SECONDS, GAPS, POLL_INTERVAL_SECONDS, POLL_RECORDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import type { Stall } from '../situation.ts';
 import { type Curve, fitOf, meanOf, spanOf } from './curve.ts';

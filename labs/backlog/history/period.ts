@@ -3,8 +3,8 @@ import type { Cycle, Point } from '@mqlab/bench/capacity/drain/backlog.ts';
 import { cycleOf } from '@mqlab/bench/capacity/drain/cycle.ts';
 import { indexAfter } from '@mqlab/bench/capacity/drain/lists.ts';
 import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
 import { largest, maxBy } from '@mqlab/core/support/lists.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import { type Curve, fitOf, geometric, increaseOf, listOf, meanOf, spanOf } from './curve.ts';
 
 export interface Repetition {

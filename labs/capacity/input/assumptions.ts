@@ -7,7 +7,7 @@ import { CATALOG, type Catalog, type Instance } from '@mqlab/bench/capacity/mode
 import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
 import type { ClusterPlan } from '@mqlab/bench/capacity/model/size-cluster.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
-import { BACKGROUND_LOAD_MAX } from '@mqlab/bench/measure/rounds.ts';
+import { BACKGROUND_LOAD_MAX } from '@mqlab/bench/common/measure/rounds.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import { perDisk, rate, size } from '../text.ts';

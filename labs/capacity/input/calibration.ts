@@ -12,9 +12,9 @@ import { type Calibration, COMPRESSIONS } from '@mqlab/bench/capacity/model/cons
 import type { Question } from '@mqlab/bench/capacity/model/question.ts';
 import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
 import { count } from '@mqlab/bench/capacity/words.ts';
+import { parseFile } from '@mqlab/bench/common/workload/parse-file.ts';
 import { acksOf } from '@mqlab/bench/engine/generator.ts';
 import { CAUSES, type Cause } from '@mqlab/bench/engine/judge.ts';
-import { parseFile } from '@mqlab/bench/parse-file.ts';
 import { isBenchmark, savedBenchmark } from '@mqlab/bench/run/saved.ts';
 import { shapeValue } from '@mqlab/bench/run/settings.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';

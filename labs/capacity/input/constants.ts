@@ -6,9 +6,9 @@ import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
 import { constantsOfLoadTest, disturbanceNotes } from '@mqlab/bench/capacity/load-test.ts';
 import { COMPRESSIONS, type Constants, SAMPLE_RECORDS } from '@mqlab/bench/capacity/model/constants.ts';
-import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { checkedTopicPrefix, TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/common/cleanup/topic-prefix.ts';
+import { parseFile } from '@mqlab/bench/common/workload/parse-file.ts';
 import { compressesZstd } from '@mqlab/bench/engine/local/values.ts';
-import { parseFile } from '@mqlab/bench/parse-file.ts';
 import { type ClientFlags, clientSettings, withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
@@ -128,9 +128,9 @@ function choiceOfLoadTest(by: MeasuredBy, inputs: CapacityInputs, cores: number)
 
 /** Measures the user's cluster if one is given, else Apache Kafka, or the mqlab broker if Kafka cannot run here. */
 async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: number): Promise<Choice> {
-  const { withCleanup } = await import('@mqlab/bench/cleanup/with-cleanup.ts');
-  const { recordPayload } = await import('@mqlab/bench/payload.ts');
-  const { BATCH_BYTES } = await import('@mqlab/bench/load/transfer.ts');
+  const { withCleanup } = await import('@mqlab/bench/common/cleanup/with-cleanup.ts');
+  const { recordPayload } = await import('@mqlab/bench/common/workload/payload.ts');
+  const { BATCH_BYTES } = await import('@mqlab/bench/internal/load/transfer.ts');
   const records = await recordsOf(flags);
   if (flags.input !== undefined && Buffer.byteLength(records.join('\n')) < BATCH_BYTES)
     throw new UsageError(
@@ -164,7 +164,7 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
     const { measureCapacity } = await import('../measurement/measure.ts');
     const { shortPlan } = await import('../measurement/measure-plans.ts');
     const { figuresOf } = await import('../measurement/measured-figures.ts');
-    const { thisMachine } = await import('@mqlab/bench/machine.ts');
+    const { thisMachine } = await import('@mqlab/bench/common/measure/machine.ts');
     const at = new Date().toISOString();
     const taken = await measureCapacity({ plan: shortPlan(bytes), records, recordsName, progress });
     return choiceOfLoadTest({ figures: figuresOf(taken), machine: thisMachine(), at, command }, inputs, cores);
@@ -188,7 +188,7 @@ async function measureNow(flags: ConstantsFlags, inputs: CapacityInputs, cores: 
 }
 
 async function recordsOf({ input: file, encoding }: ConstantsFlags): Promise<string[]> {
-  const { sharedInputWithNotes } = await import('../../kit/records-file/input.ts');
+  const { sharedInputWithNotes } = await import('@mqlab/bench/common/records-file/input.ts');
   const input = await sharedInputWithNotes({
     ...(file === undefined ? {} : { file, isVerbatim: true }),
     ...(encoding === undefined ? {} : { encoding }),

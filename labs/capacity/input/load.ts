@@ -3,7 +3,6 @@
 import { type LiveCluster, readLiveCluster } from '@mqlab/bench/capacity/live-cluster.ts';
 import type { BrokerShares } from '@mqlab/bench/capacity/model/balance/shares.ts';
 import type { Hardware, TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
-import { withWarnings } from '@mqlab/bench/capacity/prometheus/query.ts';
 import type { ObservedCpu } from '@mqlab/bench/capacity/prometheus/read-cpu.ts';
 import { type ObservedTopic, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
 import { withTieredStorage } from '@mqlab/bench/capacity/providers/limits.ts';
@@ -16,7 +15,8 @@ import {
   withMessageSize,
 } from '@mqlab/bench/capacity/topic-fields.ts';
 import { andOthers } from '@mqlab/bench/capacity/words.ts';
-import { withoutCredentials } from '@mqlab/bench/cleanup/command-line.ts';
+import { withoutCredentials } from '@mqlab/bench/common/cleanup/command-line.ts';
+import { withWarnings } from '@mqlab/bench/common/prometheus/query.ts';
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';

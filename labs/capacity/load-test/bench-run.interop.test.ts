@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MQLAB_LAUNCHER } from '@mqlab/bench/peers/mqlab/server-process.ts';
+import { MQLAB_LAUNCHER } from '@mqlab/bench/internal/peers/mqlab/server-process.ts';
 import type { BenchmarkResult } from '@mqlab/bench/run/result.ts';
 import { expect, test } from 'vitest';
 import { directory, file, flat, planOf } from '../test/command.ts';

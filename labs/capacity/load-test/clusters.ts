@@ -1,15 +1,15 @@
 import { availableParallelism, totalmem } from 'node:os';
-import { readReplication } from '@mqlab/bench/capacity/load-test/phases/kill-safety.ts';
 import { cpuBoundBroker, type TestedCluster } from '@mqlab/bench/capacity/load-test/result.ts';
 import type { LoadTestOptions } from '@mqlab/bench/capacity/load-test/run.ts';
 import { cacheBytes } from '@mqlab/bench/capacity/model/constraints.ts';
 import type { Hardware, Question } from '@mqlab/bench/capacity/model/question.ts';
-import { connectTo } from '@mqlab/bench/cleanup/cluster-resources.ts';
+import { readReplication } from '@mqlab/bench/common/broker-kill/kill-safety.ts';
+import { connectTo } from '@mqlab/bench/common/cleanup/cluster-resources.ts';
+import type { ClusterSpace } from '@mqlab/bench/common/write-limit/limit.ts';
 import { CLIENT_ID } from '@mqlab/bench/engine/generator.ts';
 import type { BrokerControl } from '@mqlab/bench/engine/local-cluster.ts';
 import { LOCAL_BROKERS, localSystem, startLocalCluster } from '@mqlab/bench/engine/local-cluster.ts';
 import { localSpace, usersSite } from '@mqlab/bench/engine/site.ts';
-import type { ClusterSpace } from '@mqlab/bench/write-limit/limit.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { securedPorts } from '@mqlab/core/client/client-security.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';

@@ -15,14 +15,14 @@ import { type LoadTestRun, runLoadTest } from '@mqlab/bench/capacity/load-test/r
 import { outcomeOf, type Schedule, type StepObserver, secondsOf } from '@mqlab/bench/capacity/load-test/steps.ts';
 import { type TestWorkload, workloadOf } from '@mqlab/bench/capacity/load-test/workload.ts';
 import { survivorsOf } from '@mqlab/bench/capacity/model/constraints.ts';
-import { messageOf, withCleanup } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { messageOf, withCleanup } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
+import { boundText, limitOf, plannedNeeds } from '@mqlab/bench/common/write-limit/limit.ts';
+import { announceUnguardedDisks } from '@mqlab/bench/common/write-limit/write-guard.ts';
 import type { GeneratorKind } from '@mqlab/bench/engine/estimate.ts';
 import { bytesPerSecondOf, recordsPerSecondOf } from '@mqlab/bench/engine/generator.ts';
 import { P99_MS_DEFAULT } from '@mqlab/bench/engine/latency-goal.ts';
 import { byScope, checkedClients, commandSettings } from '@mqlab/bench/engine/settings.ts';
 import { generatorOf } from '@mqlab/bench/engine/site.ts';
-import { boundText, limitOf, plannedNeeds } from '@mqlab/bench/write-limit/limit.ts';
-import { announceUnguardedDisks } from '@mqlab/bench/write-limit/write-guard.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';

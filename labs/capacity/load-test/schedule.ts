@@ -1,7 +1,7 @@
 /** Reads the steps and the byte limit of a load test from its flags. */
 import type { Schedule } from '@mqlab/bench/capacity/load-test/steps.ts';
+import type { Bound } from '@mqlab/bench/common/write-limit/limit.ts';
 import { TROGDOR_STEP_SECONDS } from '@mqlab/bench/engine/estimate.ts';
-import type { Bound } from '@mqlab/bench/write-limit/limit.ts';
 import { durationSeconds, parseSize } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type LoadTestFlags, STEP_TIME_DEFAULT, STEPS_DEFAULT } from './flags.ts';

@@ -1,15 +1,15 @@
 /** Chooses the broker of the user's cluster to kill, and controls it through the same commands as a lab. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { objectionTo, type Replication } from '@mqlab/bench/capacity/load-test/phases/kill-safety.ts';
-import { messageOf, STOPPED } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { type ExternalNode, ExternalNodes, NotJoinedError } from '@mqlab/bench/common/broker-kill/external-nodes.ts';
+import { objectionTo, type Replication } from '@mqlab/bench/common/broker-kill/kill-safety.ts';
+import { nodeCommandText } from '@mqlab/bench/common/broker-kill/node-command.ts';
+import { messageOf, STOPPED } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import type { BrokerControl } from '@mqlab/bench/engine/local-cluster.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import type { BrokerMetadata } from '@mqlab/core/client/metadata.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visible } from '@mqlab/core/support/visible.ts';
-import { type ExternalNode, ExternalNodes, NotJoinedError } from '../../kit/targets/external-nodes.ts';
-import { nodeCommandText } from '../../kit/targets/node-command.ts';
 
 export interface BrokerCommands {
   readonly kill: string;

@@ -1,6 +1,6 @@
 /** Measures how many cores other programs used during a measurement, to detect disturbed runs. */
 import os from 'node:os';
-import { processUsage } from '@mqlab/bench/load/process-usage.ts';
+import { processUsage } from '@mqlab/bench/common/measure/process-usage.ts';
 
 function busySeconds(): number {
   return os.cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / 1000;

@@ -9,18 +9,18 @@
 import { readdirSync, statSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
-import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
-import { type DrainResult, drainTopic } from '@mqlab/bench/load/drain.ts';
-import { generatorCeiling } from '@mqlab/bench/load/generator-ceiling.ts';
-import { usageOfAll } from '@mqlab/bench/load/process-usage.ts';
-import { type LoadResult, runLoad, type ServerUnderLoad } from '@mqlab/bench/load/run-load.ts';
-import { namedWorkload, type Workload } from '@mqlab/bench/load/workload.ts';
-import { interleaved, type Pair } from '@mqlab/bench/measure/rounds.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
-import { recordPayload } from '@mqlab/bench/payload.ts';
-import { type CoresProcess, startCores } from '@mqlab/bench/peers/mqlab/cores-process.ts';
-import { startNullSink } from '@mqlab/bench/peers/mqlab/server-process.ts';
+import { ClusterResources } from '@mqlab/bench/common/cleanup/cluster-resources.ts';
+import { usageOfAll } from '@mqlab/bench/common/measure/process-usage.ts';
+import { interleaved, type Pair } from '@mqlab/bench/common/measure/rounds.ts';
+import { recordPayload } from '@mqlab/bench/common/workload/payload.ts';
+import { type DrainResult, drainTopic } from '@mqlab/bench/internal/load/drain.ts';
+import { generatorCeiling } from '@mqlab/bench/internal/load/generator-ceiling.ts';
+import { type LoadResult, runLoad, type ServerUnderLoad } from '@mqlab/bench/internal/load/run-load.ts';
+import { namedWorkload, type Workload } from '@mqlab/bench/internal/load/workload.ts';
+import { type CoresProcess, startCores } from '@mqlab/bench/internal/peers/mqlab/cores-process.ts';
+import { startNullSink } from '@mqlab/bench/internal/peers/mqlab/server-process.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import { watchBackgroundLoad } from './background-load.ts';
 
 export interface MeasurePlan {

@@ -6,8 +6,8 @@
  */
 
 import { type Figures, measured, sizeTag } from '@mqlab/bench/capacity/figures.ts';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { pairedRatios } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { pairedRatios } from '@mqlab/core/support/statistics.ts';
 import type { LabRunData, Machine } from '@mqlab/reports/run-data.ts';
 import type { CapacityMeasured, SizeMeasured } from './measure.ts';
 

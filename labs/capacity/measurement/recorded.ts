@@ -1,7 +1,7 @@
 /** A recorded load test of the mqlab broker. A load test on a busy machine is too low, so a plan uses this one. */
 
 import { type Figures, withFallback } from '@mqlab/bench/capacity/figures.ts';
-import { entryOf, type Recording, recordedOn } from '../../kit/recording.ts';
+import { entryOf, type Recording, recordedOn } from '@mqlab/bench/common/measure/recording.ts';
 import data from './recorded.json' with { type: 'json' };
 
 /** The metrics that a plan reads. */

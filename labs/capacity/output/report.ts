@@ -11,7 +11,7 @@ import { violationsOf } from '@mqlab/bench/capacity/providers/limits.ts';
 import { alternativeFlags } from '@mqlab/bench/capacity/providers/order.ts';
 import { providerOfHardware } from '@mqlab/bench/capacity/providers/providers.ts';
 import { withVolume } from '@mqlab/bench/capacity/providers/volume.ts';
-import { commandLine } from '@mqlab/bench/cleanup/command-line.ts';
+import { commandLine } from '@mqlab/bench/common/cleanup/command-line.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import { drawChart } from '@mqlab/reports/charts/draw.ts';

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
+import { entryOf, type Recording } from '@mqlab/bench/common/measure/recording.ts';
 import { Admin, Producer, realPorts } from '@mqlab/core/index.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { expect, test } from 'vitest';
-import { entryOf, type Recording } from '../../kit/recording.ts';
 import labRun from '../../questions/recorded/capacity.json' with { type: 'json' };
 import { answerOf, jsonOf } from '../answer.ts';
 import throughput from '../measurement/recorded.json' with { type: 'json' };

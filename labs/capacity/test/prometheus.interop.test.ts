@@ -1,8 +1,8 @@
 // The server reads a day of made-up metrics that `promtool` has backfilled. Each job is one case.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect } from '@mqlab/bench/capacity/prometheus/query.ts';
 import { type Observed, readLoad } from '@mqlab/bench/capacity/prometheus/read-load.ts';
+import { connect } from '@mqlab/bench/common/prometheus/query.ts';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { isMissing, startPrometheus } from '../../kit/test/prometheus-server.ts';
 import { capacity, directory, planOf } from './command.ts';

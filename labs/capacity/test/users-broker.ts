@@ -2,8 +2,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLIENT_ID } from '@mqlab/bench/engine/generator.ts';
-import { mqlabBroker } from '@mqlab/bench/peers/mqlab/mqlab.ts';
-import type { RunningPeer } from '@mqlab/bench/peers/peer.ts';
+import { mqlabBroker } from '@mqlab/bench/internal/peers/mqlab/mqlab.ts';
+import type { RunningPeer } from '@mqlab/bench/internal/peers/peer.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';

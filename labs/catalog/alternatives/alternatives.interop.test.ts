@@ -1,6 +1,7 @@
 /** Repeats the recorded crashes on the installed servers. */
+
+import { entryOf } from '@mqlab/bench/common/measure/recording.ts';
 import { expect, test } from 'vitest';
-import { entryOf } from '../../kit/recording.ts';
 import { recorder } from './record.ts';
 import recording from './recorded.json' with { type: 'json' };
 import type { Results } from './results.ts';

@@ -1,6 +1,6 @@
 /** Kills a worker or its server with SIGKILL, and counts what a new worker then processes. */
 import { fileURLToPath } from 'node:url';
-import { startServer } from '@mqlab/bench/start-server.ts';
+import { startServer } from '@mqlab/bench/common/programs/start-server.ts';
 import { printed } from '../../kit/recorded-lab.ts';
 import { type Case, type Design, type Outcome, outcomeOf, type Persistence, type Results } from './results.ts';
 

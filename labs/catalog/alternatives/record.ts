@@ -1,12 +1,12 @@
 /** Runs the crashes on a thread pool, and on temporary Redis and PostgreSQL servers. */
 
 import { spawnSync } from 'node:child_process';
-import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
-import { type RunningServer, startServer } from '@mqlab/bench/start-server.ts';
+import type { Attempt, LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
+import { howToInstall } from '@mqlab/bench/common/programs/install-advice.ts';
+import { type RunningServer, startServer } from '@mqlab/bench/common/programs/start-server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { startPostgres, whyNoPostgres } from '../../kit/postgres-server.ts';
-import type { Attempt, LabRecorder } from '../../kit/recording.ts';
 import { type CrashableServer, killServer, killWorkers, LIMITS } from './crashes.ts';
 import type { Persistence, Results } from './results.ts';
 

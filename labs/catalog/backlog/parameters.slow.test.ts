@@ -1,5 +1,6 @@
 /** Simulated drains, verdicts and report texts follow the parameters, and a broken fix contradicts the model. */
 
+import { type InputRecord, sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import { parseRunData, runDataText } from '@mqlab/reports/load-run-data.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
 import { labLabels, missingLabels, translatedRun } from '@mqlab/reports/study/labels.ts';
@@ -13,7 +14,6 @@ import type { Experiment } from '../../kit/experiment/experiment.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
 import { type ParameterValues, withDefaults } from '../../kit/parameters/parameter.ts';
 import { valueTexts } from '../../kit/parameters/values.ts';
-import { type InputRecord, sharedInput } from '../../kit/records-file/input.ts';
 import { problemsInLesson } from '../../kit/test/lesson.ts';
 import { labProblems, pointProblems, valuesArbitrary } from '../../kit/test/parameter-values.ts';
 import { type Dispatch, dispatchByKey, dispatchRoundRobin } from './app/dispatcher.ts';

@@ -1,7 +1,8 @@
 /** The lab's parameters, and the workload that they describe. The defaults are the backlog of a three-hour outage. */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { keysOf } from '../../kit/parameters/keys.ts';
 import { type LabParameters, type ParameterValues, withDefaults } from '../../kit/parameters/parameter.ts';
-import type { InputRecord } from '../../kit/records-file/input.ts';
 
 export const PARAMETERS = {
   factor: {

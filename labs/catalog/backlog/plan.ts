@@ -3,10 +3,11 @@
  *
  * Each record has its own processing time. Unequal times are what reorders a key that spans partitions.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFault, type Fault, faultsArbitrary } from '../../kit/faults/plan.ts';
-import type { InputRecord } from '../../kit/records-file/input.ts';
 
 export interface BacklogRecord {
   /** An index into the plan's keys. */

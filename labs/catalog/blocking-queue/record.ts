@@ -2,13 +2,13 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
-import { runTool } from '@mqlab/bench/toolchains/build.ts';
-import { QUICK_JAVAC, QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
+import { howToInstall } from '@mqlab/bench/common/programs/install-advice.ts';
+import { runTool } from '@mqlab/bench/common/toolchains/build.ts';
+import { QUICK_JAVAC, QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { QUESTIONS_DIRECTORY } from '@mqlab/reports/content.ts';
 import { printed } from '../../kit/recorded-lab.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
 import type { Results } from './results.ts';
 
 const SOURCES = join(QUESTIONS_DIRECTORY, '38-blocking-queue');

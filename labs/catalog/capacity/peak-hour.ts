@@ -1,5 +1,5 @@
 /** Computes the ratio of the busiest hour of the day to the average hour, from timestamps in the records. */
-import type { InputRecord } from '../../kit/records-file/input.ts';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 
 /** Fewer timestamped records give no meaningful result. */
 const RECORDS_MIN = 500;

@@ -1,9 +1,9 @@
 /** Offers the plan's peak load to one real mqlab broker. The plan is for Apache Kafka, and does not use the result. */
 import { type Figures, measured } from '@mqlab/bench/capacity/figures.ts';
-import { runLoad } from '@mqlab/bench/load/run-load.ts';
-import { namedWorkload } from '@mqlab/bench/load/workload.ts';
-import { recordPayload } from '@mqlab/bench/payload.ts';
-import { startBroker } from '@mqlab/bench/peers/mqlab/server-process.ts';
+import { recordPayload } from '@mqlab/bench/common/workload/payload.ts';
+import { runLoad } from '@mqlab/bench/internal/load/run-load.ts';
+import { namedWorkload } from '@mqlab/bench/internal/load/workload.ts';
+import { startBroker } from '@mqlab/bench/internal/peers/mqlab/server-process.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 
 const DURATIONS = { quick: { warmupMs: 1500, measureMs: 1000 }, full: { warmupMs: 2000, measureMs: 10_000 } } as const;

@@ -2,7 +2,7 @@ import { type Figures, measured } from '@mqlab/bench/capacity/figures.ts';
 import { DAY_SECONDS, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { measuredSizes, writeRecordsPerSecond } from '@mqlab/bench/capacity/write-model.ts';
-import type { LoadResult } from '@mqlab/bench/load/run-load.ts';
+import type { LoadResult } from '@mqlab/bench/internal/load/run-load.ts';
 import { expect, test } from 'vitest';
 import type { SizeMeasured } from '../../capacity/measurement/measure.ts';
 import { kneeOf } from '../../capacity/measurement/measured-figures.ts';

@@ -1,12 +1,12 @@
 /** Records one broker's throughput, for plans that are computed on a busy machine. A disturbed run is rejected. */
 
 import type { Figures } from '@mqlab/bench/capacity/figures.ts';
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
+import { readInput } from '@mqlab/bench/common/records-file/input.ts';
 import { measureCapacity } from '../../capacity/measurement/measure.ts';
 import { MEASURE_PLANS } from '../../capacity/measurement/measure-plans.ts';
 import { figuresOf } from '../../capacity/measurement/measured-figures.ts';
 import { isDisturbed } from '../../capacity/measurement/recorded.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
-import { readInput } from '../../kit/records-file/input.ts';
 
 export const recorder: LabRecorder<Figures> = {
   systems: ['mqlab'],

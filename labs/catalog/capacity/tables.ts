@@ -1,6 +1,6 @@
 /** The tables of the example's plan and of a load test. */
 
-import type { LoadResult } from '@mqlab/bench/load/run-load.ts';
+import type { LoadResult } from '@mqlab/bench/internal/load/run-load.ts';
 import { formatFigure } from '@mqlab/reports/format.ts';
 import type { Table, TableCell } from '@mqlab/reports/run-data.ts';
 import type { CapacityMeasured } from '../../capacity/measurement/measure.ts';

@@ -6,10 +6,10 @@
  */
 
 import { join } from 'node:path';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { percentile } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
+import { percentile } from '@mqlab/core/support/statistics.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { QUICK_TRANSACTIONS } from '../../kit/application/group-settings.ts';

@@ -6,8 +6,8 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
 import type { Files } from '@mqlab/core/ports/files.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';

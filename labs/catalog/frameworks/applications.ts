@@ -9,7 +9,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 
 export const FRAMEWORKS = {

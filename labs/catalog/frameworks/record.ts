@@ -1,9 +1,9 @@
 /** Records the test results of each framework's application. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pomVersion } from '@mqlab/bench/peers/maven.ts';
-import { packageFolder } from '../../kit/package-folder.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
+import { packageFolder } from '@mqlab/bench/common/programs/package-folder.ts';
+import { pomVersion } from '@mqlab/bench/internal/peers/maven.ts';
 import { FRAMEWORKS, type Framework, runApplications, type Shown } from './applications.ts';
 
 function versionOf(framework: Framework): string {

@@ -1,5 +1,5 @@
 /** Loads the recorded test results, for quick runs and for machines without Java. */
-import { type Recording, recordedOn } from '../../kit/recording.ts';
+import { type Recording, recordedOn } from '@mqlab/bench/common/measure/recording.ts';
 import type { Shown } from './applications.ts';
 import data from './recorded.json' with { type: 'json' };
 

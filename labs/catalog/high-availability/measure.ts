@@ -1,9 +1,9 @@
 /** Measures the outage of each system in turn, on a temporary local cluster. */
 
-import { kafkaClasspath } from '@mqlab/bench/peers/kafka/classpath.ts';
-import { startKafkaCluster } from '@mqlab/bench/peers/kafka/cluster.ts';
-import { startRabbitmqCluster } from '@mqlab/bench/peers/rabbitmq/cluster.ts';
-import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { kafkaClasspath } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
+import { startKafkaCluster } from '@mqlab/bench/internal/peers/kafka/cluster.ts';
+import { startRabbitmqCluster } from '@mqlab/bench/internal/peers/rabbitmq/cluster.ts';
+import { findRabbitmq } from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { clientVersion } from '../../kit/drivers/versions.ts';

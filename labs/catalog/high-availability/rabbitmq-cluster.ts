@@ -5,8 +5,8 @@
  * With `mandatory`, an unroutable message is returned before its confirm, and is resent. Without it, the message is
  * confirmed and lost.
  */
-import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
-import type { RabbitmqCluster } from '@mqlab/bench/peers/rabbitmq/cluster.ts';
+import { open } from '@mqlab/bench/internal/peers/rabbitmq/amqp-driver.ts';
+import type { RabbitmqCluster } from '@mqlab/bench/internal/peers/rabbitmq/cluster.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { type Cluster, RETRY_MS } from './outage.ts';

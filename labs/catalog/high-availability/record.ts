@@ -1,6 +1,7 @@
 /** Records the failover of each system on a cluster of three processes. */
+
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
 import { SEED_DEFAULT } from '../../kit/engine/lab-runner.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
 import { measureSystem } from './measure.ts';
 import type { Outage } from './outage.ts';
 import { SYSTEMS, type System } from './systems.ts';
@@ -9,7 +10,7 @@ export const recorder: LabRecorder<Outage> = {
   systems: SYSTEMS,
   async measure(system) {
     const measured = await measureSystem(system as System, SEED_DEFAULT);
-    if (measured === null) return { unavailable: `${system} is not installed (see bench/peers/README.md)` };
+    if (measured === null) return { unavailable: `${system} is not installed (see bench/internal/peers/README.md)` };
     return { versions: { [system]: measured.version }, result: measured.outage };
   },
 };

@@ -1,5 +1,5 @@
 /** Loads one recorded run of each system, for quick runs and for machines that do not have the system. */
-import { entryOf, type Recording, recordedOn } from '../../kit/recording.ts';
+import { entryOf, type Recording, recordedOn } from '@mqlab/bench/common/measure/recording.ts';
 import type { Outage } from './outage.ts';
 import data from './recorded.json' with { type: 'json' };
 import { SYSTEMS, type System } from './systems.ts';

@@ -1,6 +1,6 @@
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { expect, test } from 'vitest';
 import { judgeMeasured } from '../../kit/figures.ts';
-import type { InputRecord } from '../../kit/records-file/input.ts';
 import { input, SEED } from '../../kit/test/simulated-plans.ts';
 import { simulateSkew } from './simulate.ts';
 import { MEASURED_CLAIMS, skewOf } from './verdicts.ts';

@@ -5,9 +5,10 @@
  * Invariant: the producer's default partitioner places every record. Each partition has one consumer, and all records
  * take the same time, so a record's offset is its processing time.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { inSimulator } from '../../kit/application/in-simulator.ts';
 import type { SimulateContext } from '../../kit/lab.ts';
-import type { InputRecord } from '../../kit/records-file/input.ts';
 import { byMerchant, compound, type KeyOf, type OrderEvent, salted } from './app/keys.ts';
 
 export const PARTITION_COUNTS = [6, 12, 24, 48, 96] as const;

@@ -1,8 +1,8 @@
 /** Measures what the fixes cost: per-key queues against a pool, and the watermark against the highest offset. */
 
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { median, percentile } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
+import { median, percentile } from '@mqlab/core/support/statistics.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import type { FigureContext, LabCosts } from '../../kit/lab.ts';
 import { type CommitPolicy, HighestFinished, Watermark } from './app/commit-policies.ts';

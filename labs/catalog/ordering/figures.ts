@@ -1,7 +1,7 @@
 /** The measurements of a run: those of the simulator, and throughput by queue count on real threads. */
 
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures, SimulateContext } from '../../kit/lab.ts';

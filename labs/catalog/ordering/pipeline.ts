@@ -1,8 +1,9 @@
 /** The whiteboard diagram of per-key queues, with the numbers of a workload. */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { counted, formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { Pipeline } from '@mqlab/reports/run-data.ts';
 import type { ParameterValues } from '../../kit/parameters/parameter.ts';
-import type { InputRecord } from '../../kit/records-file/input.ts';
 import { laneByHash } from './app/keyed-queues.ts';
 import { workloadOf } from './parameters.ts';
 

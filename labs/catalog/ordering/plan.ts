@@ -4,11 +4,12 @@
  * The target defines the length of a unit of work. A fault fires after a number of effects and commits (steps), so a
  * plan means the same in virtual and real time. Plans shrink to fewer records, keys and workers, and less work.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { smallerPlans } from '../../kit/engine/smaller-plans.ts';
 import { type Fault, type FaultKind, faultsArbitrary } from '../../kit/faults/plan.ts';
-import type { InputRecord } from '../../kit/records-file/input.ts';
 import { laneByHash } from './app/keyed-queues.ts';
 
 export interface WorkRecord {

@@ -1,7 +1,8 @@
 /** The plans that the search may generate for the user's parameters and records. */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { HOT_KEY } from '../../kit/parameters/keys.ts';
 import type { ParameterValues } from '../../kit/parameters/parameter.ts';
-import type { InputRecord } from '../../kit/records-file/input.ts';
 import { laneByHash } from './app/keyed-queues.ts';
 import { workloadOf } from './parameters.ts';
 import { flightText, KEYS_MAX, planKeys, RECORDS_MAX, type SearchSpace, WORKERS } from './plan.ts';

@@ -1,5 +1,5 @@
 /** The charts and the table of throughput on real threads. */
-import { median, spreadOf } from '@mqlab/bench/measure/statistics.ts';
+import { median, spreadOf } from '@mqlab/core/support/statistics.ts';
 import type { BarChart, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Table } from '@mqlab/reports/run-data.ts';
 import type { ThreadLoad } from './thread-load.ts';

@@ -5,7 +5,7 @@
  * machine noise affects all equally. Results include the range over rounds. Latency counts from each record's scheduled
  * time.
  */
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
 import { KeyedQueues, laneByHash, ThreadPool } from './app/keyed-queues.ts';
 import { openThreadWorkers, type ThreadWorkers } from './app/thread-workers.ts';
 import type { Dispatcher, Job, Worker } from './app/worker.ts';

@@ -1,10 +1,11 @@
 /** The throughput of the user's workload in the simulator, beside the model. */
+
+import { nameInput, sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { QUICK_GROUPS } from '../../kit/application/group-settings.ts';
 import { differences } from '../../kit/experiment/experiment.ts';
 import { judgeMeasured, measured } from '../../kit/figures.ts';
 import type { LabFigures, SimulateContext } from '../../kit/lab.ts';
-import { nameInput, sharedInput } from '../../kit/records-file/input.ts';
 import { openTarget } from '../../kit/targets/open-target.ts';
 import { type Drained, drain } from './drain.ts';
 import { experiment } from './experiment.ts';

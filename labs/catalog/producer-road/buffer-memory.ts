@@ -4,8 +4,8 @@
  * Invariant: each burst is larger than both buffers. A smaller burst never fills one, so the setting could not matter.
  */
 
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds, type Results } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds, type Results } from '@mqlab/bench/common/measure/rounds.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';

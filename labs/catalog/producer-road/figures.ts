@@ -4,8 +4,8 @@
  * Invariant: the settings alternate on one broker process, so machine noise affects all equally.
  */
 
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
 import type { ProducerConfigInput } from '@mqlab/core/client/client-config.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';

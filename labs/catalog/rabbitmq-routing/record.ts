@@ -1,8 +1,9 @@
 /** Runs the routing, ordering and dead-letter experiments on a temporary RabbitMQ node. */
-import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
-import { findRabbitmq, startRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
+
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
+import { open } from '@mqlab/bench/internal/peers/rabbitmq/amqp-driver.ts';
+import { findRabbitmq, startRabbitmq } from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
 import { deadLetters } from './dead-letters.ts';
 import { processingOrder, versionOf } from './ordering.ts';
 import { CASES, type Case, QUEUE_TYPES, type QueueType, type Results, SAFEGUARDS } from './results.ts';

@@ -1,13 +1,13 @@
 /** Runs the Java programs of `app/` against a temporary RocketMQ broker and PostgreSQL server. */
 import { join } from 'node:path';
-import { findRocketmq, startRocketmq } from '@mqlab/bench/peers/rocketmq/server.ts';
-import { type RunningServer, startServer } from '@mqlab/bench/start-server.ts';
-import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
+import { type RunningServer, startServer } from '@mqlab/bench/common/programs/start-server.ts';
+import { javaApplication } from '@mqlab/bench/common/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { findRocketmq, startRocketmq } from '@mqlab/bench/internal/peers/rocketmq/server.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { startPostgres, whyNoPostgres } from '../../kit/postgres-server.ts';
 import { printed, waitFor } from '../../kit/recorded-lab.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
 import { FAULTY, SENT } from '../../kit/sequence.ts';
 import { CHECK_BACKS, LISTENERS, type Order, type Results } from './results.ts';
 

@@ -1,5 +1,5 @@
 /** Charts and tabulates which consumer received which message, on Kafka and on RabbitMQ. */
-import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { findRabbitmq } from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import type { LanesChart } from '@mqlab/reports/chart-spec.ts';
 import type { Table } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured, measured, VIRTUAL } from '../../kit/figures.ts';

@@ -5,8 +5,8 @@
  * Invariant: it uses a temporary node on loopback. As for Kafka, a late consumer counts the remaining messages.
  */
 
-import { open } from '@mqlab/bench/peers/rabbitmq/amqp-driver.ts';
-import { startRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
+import { open } from '@mqlab/bench/internal/peers/rabbitmq/amqp-driver.ts';
+import { startRabbitmq } from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { MESSAGES } from './simulate.ts';
 

@@ -1,6 +1,7 @@
 /** Records how RabbitMQ delivers the lab's messages. */
-import { findRabbitmq } from '@mqlab/bench/peers/rabbitmq/server.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
+
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
+import { findRabbitmq } from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import { showRabbitmq } from './rabbitmq.ts';
 
 export const recorder: LabRecorder = {

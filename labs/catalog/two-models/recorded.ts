@@ -1,5 +1,5 @@
 /** Loads the recorded RabbitMQ run, for quick runs and for machines without RabbitMQ. */
-import { dayOf, entryOf, machineOf, type Recording } from '../../kit/recording.ts';
+import { dayOf, entryOf, machineOf, type Recording } from '@mqlab/bench/common/measure/recording.ts';
 import type { RabbitShown, RabbitWay } from './rabbitmq.ts';
 import data from './recorded.json' with { type: 'json' };
 

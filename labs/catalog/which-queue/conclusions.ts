@@ -4,7 +4,7 @@
  * A product that is not installed is judged by its recorded run, with the machine and date. A few kills without loss
  * leave the claim open.
  */
-import { median, type Spread, spreadOf } from '@mqlab/bench/measure/statistics.ts';
+import { median, type Spread, spreadOf } from '@mqlab/core/support/statistics.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { ClaimVerdict } from '@mqlab/reports/run-data.ts';
 import type { Conclusion } from '../../kit/verdict.ts';

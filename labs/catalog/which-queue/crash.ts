@@ -4,7 +4,7 @@
  *
  * They are checked by id, so a duplicate cannot hide a loss. Unacknowledged messages may or may not be present.
  */
-import type { Peer, PeerDriver, RunningPeer } from '@mqlab/bench/peers/peer.ts';
+import type { Peer, PeerDriver, RunningPeer } from '@mqlab/bench/internal/peers/peer.ts';
 import type { CrashMeasured } from './measured.ts';
 
 const TOPIC = { name: 'crash', partitions: 1 } as const;

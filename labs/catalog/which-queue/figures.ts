@@ -1,15 +1,15 @@
 /** The metrics that the lab's text uses: mqlab's results, recorded results, and published numbers. */
 
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { spreadOf } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { entryOf, recordedFiguresOf } from '@mqlab/bench/common/measure/recording.ts';
+import { spreadOf } from '@mqlab/core/support/statistics.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
-import { entryOf, recordedFiguresOf } from '../../kit/recording.ts';
 import { type Kept, keptOfFewest } from './kept.ts';
 import { hasNoLoadTest, problemsOf, type SystemMeasured, type WhichQueueMeasured } from './measured.ts';
 import { RECORDED, RECORDED_RUN, RECORDING } from './recorded.ts';
 import { sourceOfFall, TOPICS_CLAIMS, type TopicsClaim } from './topics-claim.ts';
 
-/** mqlab's name in `bench/peers`. */
+/** mqlab's name in `bench/internal/peers`. */
 export const OWN = 'mqlab';
 
 function measured(value: number, unit: string, source: string, more: Partial<Figure> = {}): Figure {

@@ -4,7 +4,7 @@
  * Invariant: each share compares the same round at both topic counts, and is reported as a median and range. A missed
  * count has no share.
  */
-import { pairedRatios, type Spread, spreadOf } from '@mqlab/bench/measure/statistics.ts';
+import { pairedRatios, type Spread, spreadOf } from '@mqlab/core/support/statistics.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { SystemMeasured } from './measured.ts';
 

@@ -1,8 +1,9 @@
 /** The lab's load: one producer sends 1 KiB records, acknowledged by all replicas that the system requires. */
-import type { Session } from '@mqlab/bench/compare/session.ts';
-import { loadPeer, type PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
-import { randomTextPayload } from '@mqlab/bench/payload.ts';
-import type { PeerTopic } from '@mqlab/bench/peers/peer.ts';
+
+import { randomTextPayload } from '@mqlab/bench/common/workload/payload.ts';
+import type { Session } from '@mqlab/bench/internal/compare/session.ts';
+import { loadPeer, type PeerLoadResult } from '@mqlab/bench/internal/load/peer-load.ts';
+import type { PeerTopic } from '@mqlab/bench/internal/peers/peer.ts';
 import { RECORD_BYTES } from './measured.ts';
 
 const SEED = 20_260_107;

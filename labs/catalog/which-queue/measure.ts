@@ -6,15 +6,15 @@
  * continues.
  */
 
-import { findSystems, Session, type System } from '@mqlab/bench/compare/session.ts';
-import { withMemoryReserve } from '@mqlab/bench/load/memory-reserve.ts';
-import type { PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
-import { usageOfAll } from '@mqlab/bench/load/process-usage.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
-import type { Peer } from '@mqlab/bench/peers/peer.ts';
-import { PEERS } from '@mqlab/bench/peers/peers.ts';
+import { usageOfAll } from '@mqlab/bench/common/measure/process-usage.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
+import { findSystems, Session, type System } from '@mqlab/bench/internal/compare/session.ts';
+import { withMemoryReserve } from '@mqlab/bench/internal/load/memory-reserve.ts';
+import type { PeerLoadResult } from '@mqlab/bench/internal/load/peer-load.ts';
+import type { Peer } from '@mqlab/bench/internal/peers/peer.ts';
+import { PEERS } from '@mqlab/bench/internal/peers/peers.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import type { Profile } from '../../kit/lab.ts';
 import { within } from './bound.ts';
 import { measureCrash } from './crash.ts';

@@ -3,7 +3,7 @@
  *
  * Invariant: every value comes from a run. A system that is not installed is listed in `absent` with the reason.
  */
-import type { LatencySummary } from '@mqlab/bench/load/latency.ts';
+import type { LatencySummary } from '@mqlab/bench/common/measure/latency.ts';
 
 /** The messages acknowledged before a kill, compared by id with those read after the restart. */
 export interface CrashMeasured {
@@ -26,7 +26,7 @@ export interface TopicsMeasured {
 export type LatencyMeasured = Pick<LatencySummary, 'count' | 'p50Ms' | 'p99Ms'> & Partial<LatencySummary>;
 
 export interface SystemMeasured {
-  /** As in `bench/peers`. */
+  /** As in `bench/internal/peers`. */
   readonly name: string;
   readonly title: string;
   readonly version: string;

@@ -1,6 +1,6 @@
 /** The lab's tables and charts: the comparison, settings, topic scaling, latency, and loss after a kill. */
 
-import { median } from '@mqlab/bench/measure/statistics.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import type { BarChart, ChartSpec, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Table, TableCell } from '@mqlab/reports/run-data.ts';
 import { judgeClaims } from './conclusions.ts';

@@ -1,6 +1,7 @@
 /** Records one system at a time with the full profile. */
-import { PEERS } from '@mqlab/bench/peers/peers.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
+
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
+import { PEERS } from '@mqlab/bench/internal/peers/peers.ts';
 import { measureWhichQueue } from './measure.ts';
 import type { SystemMeasured } from './measured.ts';
 

@@ -1,5 +1,5 @@
 /** Loads one recorded run of each system, for quick runs and for machines that do not have the system. */
-import { dayOf, machineOf, type Recording } from '../../kit/recording.ts';
+import { dayOf, machineOf, type Recording } from '@mqlab/bench/common/measure/recording.ts';
 import type { SystemMeasured } from './measured.ts';
 import data from './recorded.json' with { type: 'json' };
 

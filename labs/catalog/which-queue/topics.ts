@@ -11,11 +11,11 @@
  * incomplete count reports why.
  */
 
-import { Session, type System } from '@mqlab/bench/compare/session.ts';
-import { evictSegments } from '@mqlab/bench/load/page-cache.ts';
-import type { PeerLoadResult } from '@mqlab/bench/load/peer-load.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import type { PeerTopic } from '@mqlab/bench/peers/peer.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
+import { Session, type System } from '@mqlab/bench/internal/compare/session.ts';
+import { evictSegments } from '@mqlab/bench/internal/load/page-cache.ts';
+import type { PeerLoadResult } from '@mqlab/bench/internal/load/peer-load.ts';
+import type { PeerTopic } from '@mqlab/bench/internal/peers/peer.ts';
 import { within } from './bound.ts';
 import { killAll } from './crash.ts';
 import { type LoadTimes, loadTopics } from './load.ts';

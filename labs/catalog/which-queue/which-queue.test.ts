@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { PEERS } from '@mqlab/bench/peers/peers.ts';
+import { PEERS } from '@mqlab/bench/internal/peers/peers.ts';
 import { expect, test } from 'vitest';
 import { judgeClaims } from './conclusions.ts';
 import { judged } from './crash.ts';

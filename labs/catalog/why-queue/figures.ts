@@ -1,6 +1,6 @@
 /** Charts request latency, a traffic peak and idle polling, and measures the enqueue latency on a real broker. */
 
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
 import type { ChartSpec, GanttChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured, measured, VIRTUAL } from '../../kit/figures.ts';

@@ -1,10 +1,10 @@
 // Builds the programs that the corpus and the client-defaults table check. Both keep one directory per language.
 import { join } from 'node:path';
-import type { Missing } from '@mqlab/bench/toolchains/build.ts';
-import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
-import { javaApplication } from '@mqlab/bench/toolchains/java.ts';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
-import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
+import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
+import { goBinaries } from '@mqlab/bench/common/toolchains/go.ts';
+import { javaApplication } from '@mqlab/bench/common/toolchains/java.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { pythonEnvironment } from '@mqlab/bench/common/toolchains/python.ts';
 
 /** `workers` are Python programs that the command of their framework starts, such as `celery -A billing worker`. */
 export type Language = 'python' | 'workers' | 'node' | 'go' | 'java' | 'spring';

@@ -5,12 +5,12 @@
  */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
 import { readRunDataDir } from '@mqlab/reports/load-run-data.ts';
 import { labRunSchema } from '@mqlab/reports/run-data.ts';
 import { Command } from 'commander';
 import { LabRunner } from '../../kit/engine/lab-runner.ts';
 import { COSTS_FILE, COSTS_SYSTEM } from '../../kit/engine/recorded-costs.ts';
-import type { LabRecorder } from '../../kit/recording.ts';
 import { labNames, loadLab } from '../../kit/registry.ts';
 import { EXIT_INCONCLUSIVE, EXIT_USAGE } from '../../kit/verdict.ts';
 import { recordShrunkPlans } from './record-shrunk-plans.ts';

@@ -1,8 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type Attempt, type LabRecorder, type Recording, recordedOn } from '@mqlab/bench/common/measure/recording.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { type Attempt, type LabRecorder, type Recording, recordedOn } from '../../kit/recording.ts';
 import { labNames } from '../../kit/registry.ts';
 import { recordSystem } from './record-system.ts';
 

@@ -1,8 +1,8 @@
 /** Measures one system and stores the result in a lab's `recorded.json`. Other systems keep their entries. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { thisMachine } from '@mqlab/bench/machine.ts';
+import { thisMachine } from '@mqlab/bench/common/measure/machine.ts';
+import { type LabRecorder, RECORDING_SCHEMA, type Recording } from '@mqlab/bench/common/measure/recording.ts';
 import { clientVersion } from '../../kit/drivers/versions.ts';
-import { type LabRecorder, RECORDING_SCHEMA, type Recording } from '../../kit/recording.ts';
 
 export interface RecordOptions {
   readonly lab: string;

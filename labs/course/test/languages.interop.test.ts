@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runTool } from '@mqlab/bench/toolchains/build.ts';
+import { runTool } from '@mqlab/bench/common/toolchains/build.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import fc from 'fast-check';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';

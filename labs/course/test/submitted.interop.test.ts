@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { goBinaries } from '@mqlab/bench/toolchains/go.ts';
+import { goBinaries } from '@mqlab/bench/common/toolchains/go.ts';
 import { skipped } from '@mqlab/core/test/foreign/harness.ts';
 import { afterAll, describe, expect, test } from 'vitest';
 import { feedbackOf } from '../feedback/feedback.ts';

@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { pythonEnvironment } from '@mqlab/bench/toolchains/python.ts';
+import { pythonEnvironment } from '@mqlab/bench/common/toolchains/python.ts';
 import { expect, test } from 'vitest';
 import { startPostgres, whyNoPostgres } from '../../kit/postgres-server.ts';
 import { CONFIG, githubScript, gitlabScript } from './ci-recipes.ts';

@@ -10,7 +10,7 @@
 
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
 import type { Command } from './drivers.ts';
 
 /** The statement has failed, or the child has exited. */

@@ -7,7 +7,7 @@
 
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { basePython } from '@mqlab/bench/toolchains/python.ts';
+import { basePython } from '@mqlab/bench/common/toolchains/python.ts';
 import { exerciseFile } from '../catalog.ts';
 import { CLASSPATH, jarsOf, PYTHON } from '../toolchains.ts';
 import { JVM_FLAGS } from '../tools.ts';

@@ -6,8 +6,8 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { Journal } from '@mqlab/bench/cleanup/journal.ts';
+import { registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
+import { Journal } from '@mqlab/bench/common/cleanup/journal.ts';
 import type { Redis } from 'ioredis';
 import { RedisClient } from '../../check/service/stores/redis/client.ts';
 import { openGateway } from './gateway.ts';

@@ -1,6 +1,6 @@
 /** The installed `redis-server`, for the length of one check. It writes no file, and never outlives mqlab. */
 import { spawnSync } from 'node:child_process';
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { Processes } from '../../check/service/rig/real/processes.ts';
 

@@ -1,5 +1,5 @@
 /** What a grade of the flash sale says. The English table determines the type. */
-import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
+import { howToInstall } from '@mqlab/bench/common/programs/install-advice.ts';
 import type { Lang } from '../text.ts';
 import type { BreachKind, Click, Order } from './audit.ts';
 

@@ -1,6 +1,6 @@
 // Every grade runs from the installed package, on MQLAB_PACKAGE_NODE.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Missing } from '@mqlab/bench/toolchains/build.ts';
+import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
 import amqp from 'amqplib';
 import { afterAll, beforeAll, expect, inject, test, vi } from 'vitest';
 import { skipped } from '../../../core/test/foreign/harness.ts';

@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildOnce, cachePath, type Missing, runTool } from '@mqlab/bench/toolchains/build.ts';
+import { buildOnce, cachePath, type Missing, runTool } from '@mqlab/bench/common/toolchains/build.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { gradeEnv } from '../../package/test/installed.ts';
 import type { Exercise, Language } from '../catalog.ts';

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
 import { requestShutdown } from '@mqlab/core/local-cluster/lifeline.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import type { Life } from './life.ts';

@@ -3,9 +3,10 @@
  *
  * Invariant: the same input and plan give the same records. Records from a user's file are used whole as the value.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import type { PlannedRecord } from '../faults/plan.ts';
-import type { InputRecord } from '../records-file/input.ts';
 
 export interface PlannedFlight {
   readonly key: string;

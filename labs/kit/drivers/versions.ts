@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { packageFolder } from '@mqlab/bench/common/programs/package-folder.ts';
 import type { ClientSettings } from '@mqlab/reports/run-data.ts';
-import { packageFolder } from '../package-folder.ts';
 import type { ClientName } from './driver.ts';
 
 function installedVersion(name: string): string {

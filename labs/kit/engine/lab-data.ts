@@ -1,7 +1,7 @@
 /** Assembles the run data that a lab's report is rendered from. */
 
 import { readFile } from 'node:fs/promises';
-import { thisMachine } from '@mqlab/bench/machine.ts';
+import { thisMachine } from '@mqlab/bench/common/measure/machine.ts';
 import { perLanguage } from '@mqlab/reports/language/languages.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
 import { claim } from '../claims.ts';

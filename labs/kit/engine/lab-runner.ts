@@ -5,13 +5,13 @@
  * it fixes. It waits for these jobs only. `run-lab.ts` schedules the phases of several labs.
  */
 import os from 'node:os';
+import { nameInput } from '@mqlab/bench/common/records-file/input.ts';
 import { DEFAULT_INPUT, type LabRunData } from '@mqlab/reports/run-data.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, environmentOf, type LoadedEnvironment, withRecords } from '../environment.ts';
 import type { FigureContext, FigureVerdict, Lab, LabCosts, LabFigures, Profile, Scenario } from '../lab.ts';
 import { busyReason } from '../measured-claim.ts';
 import { parseValues, valueTexts } from '../parameters/values.ts';
-import { nameInput } from '../records-file/input.ts';
 import { labModule, loadLabModule } from '../registry.ts';
 import { openTarget } from '../targets/open-target.ts';
 import type { TargetKind } from '../targets/target.ts';

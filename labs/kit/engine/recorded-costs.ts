@@ -4,8 +4,8 @@
  * Invariant: every recorded value and chart says when and where it was measured.
  */
 import { existsSync, readFileSync } from 'node:fs';
+import { entryOf, type Recording, recordedFiguresOf, recordedSource } from '@mqlab/bench/common/measure/recording.ts';
 import type { LabCosts, LabFigures } from '../lab.ts';
-import { entryOf, type Recording, recordedFiguresOf, recordedSource } from '../recording.ts';
 
 export const COSTS_FILE = 'recorded-costs.json';
 /** The only entry of the recording. */

@@ -5,7 +5,7 @@
  * the plan itself, so it survives changes to the search. `token-release.ts` decides whether another release replays it.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { thisRelease } from '@mqlab/bench/release.ts';
+import { thisRelease } from '@mqlab/bench/common/measure/release.ts';
 import { CLIENT_NAMES, type ClientName } from '../drivers/driver.ts';
 import { canonicalJson } from '../history/history-text.ts';
 import type { ParameterValues } from '../parameters/parameter.ts';

@@ -1,6 +1,7 @@
 /** Converts a lab's results to report data: one verdict row per claim and scenario, and the counterexamples. Pure. */
 
 import { createHash } from 'node:crypto';
+import type { InputOptions } from '@mqlab/bench/common/records-file/input.ts';
 import { shellQuoted, shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { FixedRun, VerdictRow, Witness } from '@mqlab/reports/run-data.ts';
 import { clientTitle, clientVersion } from '../drivers/versions.ts';
@@ -8,7 +9,6 @@ import type { Environment } from '../environment.ts';
 import type { History } from '../history/history.ts';
 import { canonicalJson } from '../history/history-text.ts';
 import type { FigureVerdict, Lab, LabFigures, Profile, Scenario } from '../lab.ts';
-import type { InputOptions } from '../records-file/input.ts';
 import { stepsOf } from '../story/steps.ts';
 import { storyOf, timelineOf } from '../story/story.ts';
 import { concludeRows } from '../verdict.ts';

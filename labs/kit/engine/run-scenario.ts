@@ -5,12 +5,12 @@
  * error. Real processes start with the plan that the simulator found.
  */
 
+import type { InputOptions } from '@mqlab/bench/common/records-file/input.ts';
 import type { Finding } from '../checkers/finding.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, environmentOf } from '../environment.ts';
 import type { History } from '../history/history.ts';
 import type { Lab, Profile, Scenario } from '../lab.ts';
-import type { InputOptions } from '../records-file/input.ts';
 import type { TargetKind } from '../targets/target.ts';
 import { type Coverage, coverageOf, type Decision, decide, exampleOf } from '../verdict.ts';
 import { type CampaignPool, type CampaignResult, type CampaignTask, type RunSummary, runCampaign } from './campaign.ts';

@@ -1,7 +1,7 @@
 /** Runs the plan of a replay token in the simulator, optionally with another scenario or plan. */
 
+import { nameInput, sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import type { Lab } from '../lab.ts';
-import { nameInput, sharedInput } from '../records-file/input.ts';
 import { scenarioOf } from '../registry.ts';
 import { configured } from './configure.ts';
 import { parseReplayToken, type Replay, tokenOfRun } from './replay-token.ts';

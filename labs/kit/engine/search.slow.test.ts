@@ -1,8 +1,8 @@
+import { nameInput } from '@mqlab/bench/common/records-file/input.ts';
 import { checkRunData } from '@mqlab/reports/load-run-data.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { historyText, parseHistory } from '../history/history-text.ts';
-import { nameInput } from '../records-file/input.ts';
 import { scenarioOf } from '../registry.ts';
 import { storyOf, timelineOf } from '../story/story.ts';
 import { lab } from '../test/toy-lab.ts';

@@ -4,7 +4,7 @@
  * The plans are those of a campaign with the same seed, including checks and hashing. It measures CPU time, so other
  * load on the machine has little effect. Warm-up plans are not counted.
  */
-import { spreadOf } from '@mqlab/bench/measure/statistics.ts';
+import { spreadOf } from '@mqlab/core/support/statistics.ts';
 import { loadLab, scenarioOf } from '../registry.ts';
 import { openTarget } from '../targets/open-target.ts';
 import type { SimTarget } from '../targets/sim-target.ts';

@@ -8,12 +8,12 @@
  * - A step that was skipped or repeated is reported with its first result.
  */
 
-import { messageOf } from '@mqlab/bench/cleanup/with-cleanup.ts';
+import { FaultRefused } from '@mqlab/bench/common/broker-kill/external-nodes.ts';
+import { messageOf } from '@mqlab/bench/common/cleanup/with-cleanup.ts';
 import { clientTitle } from '../drivers/versions.ts';
 import type { FigureVerdict, Lab, LabFigures } from '../lab.ts';
 import { isTimeout } from '../machine-load.ts';
 import { busyReason, measurementOf } from '../measured-claim.ts';
-import { FaultRefused } from '../targets/external-nodes.ts';
 import type { Job } from './jobs.ts';
 import type { ScenarioResult } from './run-scenario.ts';
 

@@ -5,10 +5,11 @@
  * Invariant: a prediction depends only on the values and the input, never on a measurement. A broken fix therefore
  * differs from it.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { Tone } from '@mqlab/reports/chart-spec.ts';
 import type { Environment, LoadedEnvironment } from '../environment.ts';
 import type { LabText, ParameterValue, ParameterValues } from '../parameters/parameter.ts';
-import type { InputRecord } from '../records-file/input.ts';
 import type { ClusterWishes, Target, TargetKind } from '../targets/target.ts';
 
 export interface Metric {

@@ -1,5 +1,5 @@
 /** The keys of a workload, from the parameters `keys` and `hot-key`. A lab's model and its run use the same list. */
-import type { InputRecord } from '../records-file/input.ts';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { LabText, ParameterValues } from './parameter.ts';
 
 export const HOT_KEY = 'hot-key';

@@ -8,8 +8,8 @@
  * - The isolation level comes from the server and the URL. Serialization failures and deadlocks are retried.
  */
 
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { Journal } from '@mqlab/bench/cleanup/journal.ts';
+import { registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
+import { Journal } from '@mqlab/bench/common/cleanup/journal.ts';
 import pg from 'pg';
 import { type DatabaseServer, type DatabaseSession, untilKept } from './store.ts';
 

@@ -7,8 +7,8 @@
  * - One connection per application process, without retries. If it breaks, the request's outcome is unknown.
  */
 
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { Journal } from '@mqlab/bench/cleanup/journal.ts';
+import { registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
+import { Journal } from '@mqlab/bench/common/cleanup/journal.ts';
 import { posixWord } from '@mqlab/core/support/shell-word.ts';
 import { Redis } from 'ioredis';
 import type { KeyValueServer, KeyValueSession } from './store.ts';

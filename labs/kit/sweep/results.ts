@@ -3,7 +3,7 @@
  *
  * Invariant: a series has a finding only if it is complete and agrees with the model.
  */
-import { spreadOf } from '@mqlab/bench/measure/statistics.ts';
+import { spreadOf } from '@mqlab/core/support/statistics.ts';
 import { answerOf, differences, type Metric, type Readings } from '../experiment/experiment.ts';
 import type { LabText, ParameterValues } from '../parameters/parameter.ts';
 import { labelOf } from './grid.ts';

@@ -6,7 +6,8 @@
  * sweep keeps what has finished.
  */
 import os from 'node:os';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
+import { type InputRecord, sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { Piscina } from 'piscina';
 import { loadAnyLab } from '../any-lab.ts';
@@ -16,7 +17,6 @@ import { measurePoint } from '../experiment/measure-point.ts';
 import type { Lab } from '../lab.ts';
 import type { ParameterValues } from '../parameters/parameter.ts';
 import { parameterOf, parseValues } from '../parameters/values.ts';
-import { type InputRecord, sharedInput } from '../records-file/input.ts';
 import type { TargetKind } from '../targets/target.ts';
 import { type Axis, axesOf, gridOf, labelOf } from './grid.ts';
 import type { PointReply, PointTask } from './point-worker.ts';

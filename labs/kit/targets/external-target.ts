@@ -10,8 +10,11 @@
  *
  * Link faults apply in the application's own proxy (`external-proxies.ts`), so they work with every client.
  */
-import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
+
+import type { PartitionState } from '@mqlab/bench/common/broker-kill/cluster-view.ts';
+import { type ExternalNode, ExternalNodes } from '@mqlab/bench/common/broker-kill/external-nodes.ts';
+import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
+import { ClusterResources } from '@mqlab/bench/common/cleanup/cluster-resources.ts';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { addressOf } from '@mqlab/core/client/client-config.ts';
@@ -23,8 +26,6 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { DriverGuard } from '../drivers/guarded-driver.ts';
 import { openDriver } from '../drivers/open-driver.ts';
-import type { PartitionState } from './cluster-view.ts';
-import { type ExternalNode, ExternalNodes } from './external-nodes.ts';
 import { type ExternalBroker, ExternalProxies } from './external-proxies.ts';
 import { externalVersion } from './external-version.ts';
 import { namespaceTranslator } from './namespace.ts';

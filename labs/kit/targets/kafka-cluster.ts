@@ -1,2 +1,2 @@
-/** @deprecated Run `bench/peers/kafka/kafka-cluster.ts`. The old deep import of that script resolves to this file. */
-import '@mqlab/bench/peers/kafka/kafka-cluster.ts';
+/** @deprecated Run `bench/internal/peers/kafka/kafka-cluster.ts`. The old deep import of that script resolves to this file. */
+import '@mqlab/bench/internal/peers/kafka/kafka-cluster.ts';

@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
-import { startWatchdog } from '@mqlab/bench/kill-on-exit.ts';
+import { startWatchdog } from '@mqlab/bench/common/programs/kill-on-exit.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 
 const BALLAST = '.ballast';

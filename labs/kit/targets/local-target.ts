@@ -7,6 +7,7 @@
  */
 
 import { join } from 'node:path';
+import { ClusterView, type PartitionState } from '@mqlab/bench/common/broker-kill/cluster-view.ts';
 import { newId } from '@mqlab/core/controller/controller.ts';
 import type { TcpProxy } from '@mqlab/core/faults/link/tcp-proxy.ts';
 import { type ClusterNode, formatLogDir } from '@mqlab/core/local-cluster/cluster-layout.ts';
@@ -18,7 +19,6 @@ import type { ClientDriver, ClientName } from '../drivers/driver.ts';
 import { DriverGuard } from '../drivers/guarded-driver.ts';
 import { openDriver } from '../drivers/open-driver.ts';
 import { clientVersion } from '../drivers/versions.ts';
-import { ClusterView, type PartitionState } from './cluster-view.ts';
 import { HostedNode } from './hosted-node.ts';
 import { LocalDisk } from './local-disk.ts';
 import { LocalNetwork } from './local-network.ts';

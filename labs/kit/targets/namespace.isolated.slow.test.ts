@@ -1,4 +1,4 @@
-import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
+import { ClusterResources } from '@mqlab/bench/common/cleanup/cluster-resources.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';

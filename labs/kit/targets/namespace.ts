@@ -8,7 +8,7 @@
  * - Responses list only the run's resources.
  * - A resource is recorded in `ClusterResources` before the request that creates it is forwarded.
  */
-import type { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
+import type { ClusterResources } from '@mqlab/bench/common/cleanup/cluster-resources.ts';
 import type { Message, Translator } from '@mqlab/core/faults/proxy/translator.ts';
 import { Metadata } from '@mqlab/core/protocol/messages/03-metadata.ts';
 import { CreateTopics } from '@mqlab/core/protocol/messages/19-create-topics.ts';

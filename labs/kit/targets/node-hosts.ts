@@ -11,10 +11,10 @@ import { tmpdir } from 'node:os';
 import { dirname, extname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
+import { runtimePath } from '@mqlab/bench/common/programs/package-folder.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
-import { runtimePath } from '../package-folder.ts';
 import type { HostAnswer, HostOrder, HostTask } from './host-lines.ts';
 
 const IDLE_MAX = 8;

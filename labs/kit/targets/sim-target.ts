@@ -5,6 +5,8 @@
  * affects. Each application process is a separate host, linked to the brokers but not to the controllers.
  */
 
+import type { PartitionState } from '@mqlab/bench/common/broker-kill/cluster-view.ts';
+import { ClusterView } from '@mqlab/bench/common/broker-kill/cluster-view.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import type { SimProcess } from '@mqlab/core/ports/sim/process.ts';
@@ -16,8 +18,6 @@ import type { StartNode } from '@mqlab/core/sim-cluster/start-node.ts';
 import type { ClientDriver, ClientName } from '../drivers/driver.ts';
 import { mqlabDriver } from '../drivers/mqlab-driver.ts';
 import { clientVersion } from '../drivers/versions.ts';
-import type { PartitionState } from './cluster-view.ts';
-import { ClusterView } from './cluster-view.ts';
 import type {
   Ability,
   AppProcess,

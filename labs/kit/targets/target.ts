@@ -9,6 +9,8 @@
  * - A node id may be omitted only if there is a single broker.
  */
 
+import type { PartitionState } from '@mqlab/bench/common/broker-kill/cluster-view.ts';
+import type { NodeCommands } from '@mqlab/bench/common/broker-kill/node-command.ts';
 import type { Clock } from '@mqlab/core/ports/clock.ts';
 import type { Network } from '@mqlab/core/ports/network.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
@@ -17,8 +19,6 @@ import type { InvariantViolation } from '@mqlab/core/sim-cluster/cluster-invaria
 import type { DiskPart, LinkSpeed, NodeDirection } from '@mqlab/core/sim-cluster/sim-cluster.ts';
 import type { ClientDriver, ClientName } from '../drivers/driver.ts';
 import type { Environment } from '../environment.ts';
-import type { PartitionState } from './cluster-view.ts';
-import type { NodeCommands } from './node-command.ts';
 
 export { findNode } from '@mqlab/core/local-cluster/find-node.ts';
 export type { ClockChange, DiskPart, InvariantViolation, LinkSpeed, NodeDirection };

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { isOnPath, pathOf, startServerProcess } from './server-process.ts';
 

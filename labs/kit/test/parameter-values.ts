@@ -1,11 +1,12 @@
 /** Draws values from the whole ranges of a lab's parameters, and finds what is unexpected with them in the simulator. */
+
+import { sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import fc from 'fast-check';
 import { runLab } from '../engine/run-lab.ts';
 import { differences, type Experiment } from '../experiment/experiment.ts';
 import { measurePoint } from '../experiment/measure-point.ts';
 import type { Lab } from '../lab.ts';
 import type { LabParameters, Parameter, ParameterValue, ParameterValues } from '../parameters/parameter.ts';
-import { sharedInput } from '../records-file/input.ts';
 
 const STEPS = 1000;
 

@@ -1,9 +1,10 @@
 /** Helpers for lab tests, which run a scenario's plans in the simulator with the mqlab client. */
+
+import { readInput } from '@mqlab/bench/common/records-file/input.ts';
 import { vi } from 'vitest';
 import { type PlanRun, runPlan } from '../engine/run-plan.ts';
 import { planOf, seedOf } from '../engine/search.ts';
 import type { Scenario } from '../lab.ts';
-import { readInput } from '../records-file/input.ts';
 // Load now, so that it does not count towards the first test's timeout.
 import '../targets/sim-target.ts';
 

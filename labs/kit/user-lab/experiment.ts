@@ -3,11 +3,12 @@
  *
  * Invariant: a reading is `no` only if a conclusive search has not violated its check.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { CheckerName } from '../checkers/finding.ts';
 import type { Experiment, Metric, Readings } from '../experiment/experiment.ts';
 import type { PointSettings } from '../experiment/measure-point.ts';
 import type { ParameterValues } from '../parameters/parameter.ts';
-import type { InputRecord } from '../records-file/input.ts';
 import { FINDING_OF } from './checks.ts';
 import type { LabCheck } from './define-lab.ts';
 import type { Side } from './file/application.ts';

@@ -3,7 +3,7 @@
  *
  * A fault point is a moment before or after a call of the application, or a request or response of its clients.
  */
-import type { NodeCommands } from '../targets/node-command.ts';
+import type { NodeCommands } from '@mqlab/bench/common/broker-kill/node-command.ts';
 import { type Ability, externalAbilities, SIMULATOR_ONLY, type TargetKind } from '../targets/target.ts';
 import type { LabFault } from './define-lab.ts';
 

@@ -1,11 +1,11 @@
 /** A user's lab file or a starter as a `Lab`, for `lab show` and `--sweep`. */
 import { basename, resolve } from 'node:path';
+import { sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { Lab } from '../lab.ts';
 import { type LabParameters, textIn } from '../parameters/parameter.ts';
 import { valueText } from '../parameters/values.ts';
-import { sharedInput } from '../records-file/input.ts';
 import { experimentOf } from './experiment.ts';
 import { SIDES } from './file/application.ts';
 import { definitionOf } from './file/definition.ts';

@@ -11,8 +11,8 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { packageFolder } from '@mqlab/bench/common/programs/package-folder.ts';
 import type * as Wasm from 'node-sqlite3-wasm';
-import { packageFolder } from '../../kit/package-folder.ts';
 import { CompiledDatabase } from '../../playground/engine/compiled-sqlite.ts';
 
 function runtimes(): typeof import('node:sqlite') | undefined {

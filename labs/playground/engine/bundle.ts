@@ -9,12 +9,12 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { readManifest } from '@mqlab/bench/release.ts';
+import { readManifest } from '@mqlab/bench/common/measure/release.ts';
+import { packageFolder } from '@mqlab/bench/common/programs/package-folder.ts';
 import { standIns } from '@mqlab/core/ports/browser/stand-ins.ts';
 import { loadPlayground } from '@mqlab/reports/page/playground-html.ts';
 import { rolldown } from 'rolldown';
 import { bundleView } from '../../kit/bundle-view.ts';
-import { packageFolder } from '../../kit/package-folder.ts';
 import { labNames } from '../../kit/registry.ts';
 
 const TOP = resolve(import.meta.dirname, '../../..');

@@ -3,11 +3,11 @@
  * Each request gets one response, and the page waits for it before it sends the next (`latest-request.ts`).
  */
 
+import { sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import type { Experiment, Readings } from '../../kit/experiment/experiment.ts';
 import { measurePoint } from '../../kit/experiment/measure-point.ts';
 import type { LabParameters, ParameterValues } from '../../kit/parameters/parameter.ts';
 import { parseValues } from '../../kit/parameters/values.ts';
-import { sharedInput } from '../../kit/records-file/input.ts';
 import type { ProgramContext, Receive } from './program.ts';
 
 export interface PointRequest {

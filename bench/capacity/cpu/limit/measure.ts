@@ -1,13 +1,14 @@
 /** Finds the highest load that three Apache Kafka brokers on one core sustain, with the steps of `--load-test`. */
-import { findSystems, type System } from '../../../compare/session.ts';
+
+import { cpuStopwatch } from '../../../common/measure/process-usage.ts';
 import type { OpenGenerator } from '../../../engine/generator.ts';
 import type { Step } from '../../../engine/judge.ts';
 import { P99_MS_DEFAULT } from '../../../engine/latency-goal.ts';
 import { openLocalGenerator } from '../../../engine/local/local-generator.ts';
 import { LOCAL_BROKERS, type LocalCluster, startLocalCluster } from '../../../engine/local-cluster.ts';
-import { withPrefaultedMemory } from '../../../load/memory-reserve.ts';
-import { cpuStopwatch } from '../../../load/process-usage.ts';
-import { kafka } from '../../../peers/kafka/kafka.ts';
+import { findSystems, type System } from '../../../internal/compare/session.ts';
+import { withPrefaultedMemory } from '../../../internal/load/memory-reserve.ts';
+import { kafka } from '../../../internal/peers/kafka/kafka.ts';
 import { runLoadTest } from '../../load-test/run.ts';
 import { MEASURED_CORES } from './limit-model.ts';
 import { FIT_WORKLOADS, type LimitWorkload, topicsOf } from './workloads.ts';

@@ -6,14 +6,14 @@
  */
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
-import { findSystems, Session } from '../../../compare/session.ts';
-import { LIVE_CPU, PRODUCE_CPU, runToolWorkload, WITHOUT_JIT } from '../../../compare/tools/tool-run.ts';
-import { productionWorkloads } from '../../../compare/workload.ts';
-import { withPrefaultedMemory } from '../../../load/memory-reserve.ts';
-import { orderPayload } from '../../../orders.ts';
-import { type Payload, recordPayload, valuesOf } from '../../../payload.ts';
-import { kafka } from '../../../peers/kafka/kafka.ts';
-import { type KafkaTools, withKafkaTools } from '../../../peers/kafka/tools.ts';
+import { orderPayload } from '../../../common/workload/orders.ts';
+import { type Payload, recordPayload, valuesOf } from '../../../common/workload/payload.ts';
+import { findSystems, Session } from '../../../internal/compare/session.ts';
+import { LIVE_CPU, PRODUCE_CPU, runToolWorkload, WITHOUT_JIT } from '../../../internal/compare/tools/tool-run.ts';
+import { productionWorkloads } from '../../../internal/compare/workload.ts';
+import { withPrefaultedMemory } from '../../../internal/load/memory-reserve.ts';
+import { kafka } from '../../../internal/peers/kafka/kafka.ts';
+import { type KafkaTools, withKafkaTools } from '../../../internal/peers/kafka/tools.ts';
 import { type PacedLoad, type Round, startPacedLoad } from './paced-load.ts';
 import { CPU_WORKLOADS, type CpuWorkload } from './workloads.ts';
 

@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { killOnExit } from '../../../kill-on-exit.ts';
-import { cpuStopwatch } from '../../../load/process-usage.ts';
-import { kafkaClasspath } from '../../../peers/kafka/classpath.ts';
+import { cpuStopwatch } from '../../../common/measure/process-usage.ts';
+import { killOnExit } from '../../../common/programs/kill-on-exit.ts';
+import { kafkaClasspath } from '../../../internal/peers/kafka/classpath.ts';
 
 /** Rates are per second. */
 export interface Round {

@@ -1,9 +1,9 @@
 /** Measures Apache Kafka and replaces `recorded.json` and `costs.json`: `node bench/capacity/cpu/usage/record.ts`. */
 import { writeFileSync } from 'node:fs';
-import { withCleanup } from '../../../cleanup/with-cleanup.ts';
-import { withMemoryReserve } from '../../../load/memory-reserve.ts';
-import { backgroundLoadMeter } from '../../../load/process-usage.ts';
-import { thisMachine } from '../../../machine.ts';
+import { withCleanup } from '../../../common/cleanup/with-cleanup.ts';
+import { thisMachine } from '../../../common/measure/machine.ts';
+import { backgroundLoadMeter } from '../../../common/measure/process-usage.ts';
+import { withMemoryReserve } from '../../../internal/load/memory-reserve.ts';
 import { fitCosts } from './fit.ts';
 import { BROKERS, measureCpu } from './measure.ts';
 

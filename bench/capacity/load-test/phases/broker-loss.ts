@@ -4,7 +4,7 @@
  * Invariant: the phase holds only if the other brokers reported this broker, and no other, as gone for a whole step.
  * The exit code of a command proves nothing. The caller restores the broker if the phase ends early.
  */
-import { messageOf } from '../../../cleanup/with-cleanup.ts';
+import { messageOf } from '../../../common/cleanup/with-cleanup.ts';
 import type { BrokerControl } from '../../../engine/local-cluster.ts';
 import { FAILOVER_SECONDS_MAX, recoverySecondsMax } from './plan.ts';
 import type { Recorder } from './recorder.ts';

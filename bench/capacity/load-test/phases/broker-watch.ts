@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
 import { Metadata } from '@mqlab/core/protocol/messages/03-metadata.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { objectionTo, readReplication } from '../../../common/broker-kill/kill-safety.ts';
 import type { BrokerState, BrokerWatch } from './broker-loss.ts';
-import { objectionTo, readReplication } from './kill-safety.ts';
 
 const POLL_MS = 200;
 const REQUEST_MS_MAX = 5000;

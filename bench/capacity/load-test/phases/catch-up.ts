@@ -1,5 +1,5 @@
 /** Pauses all consumers, and measures how they drain the backlog while the peak continues. */
-import { messageOf } from '../../../cleanup/with-cleanup.ts';
+import { messageOf } from '../../../common/cleanup/with-cleanup.ts';
 import { backlogBytesPerSecondOf, drainSecondsMax } from './plan.ts';
 import type { Recorder } from './recorder.ts';
 import { type Drain, type Phase, phaseOf, type Stage } from './result.ts';

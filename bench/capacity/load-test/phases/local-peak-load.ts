@@ -7,11 +7,11 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sum } from '@mqlab/core/support/lists.ts';
+import { Latencies } from '../../../common/measure/latency.ts';
+import { monotonicMs } from '../../../common/measure/monotonic.ts';
 import type { CreatedTopic, Target } from '../../../engine/generator.ts';
 import { sharesOf } from '../../../engine/local/shares.ts';
 import { openThreads, type Threads, threadsMax } from '../../../engine/local/threads.ts';
-import { Latencies } from '../../../load/latency.ts';
-import { monotonicMs } from '../../../load/monotonic.ts';
 import type { PeakLoad } from './peak-load.ts';
 
 export async function openPeakLoad(target: Target): Promise<PeakLoad> {

@@ -1,5 +1,5 @@
 /** What the phases need of a load generator: the peak without a break, and measurements while it runs. */
-import type { Latencies } from '../../../load/latency.ts';
+import type { Latencies } from '../../../common/measure/latency.ts';
 
 export interface Reading {
   /** Since the load began. */

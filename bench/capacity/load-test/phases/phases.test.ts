@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { objectionTo, type Replication } from '../../../common/broker-kill/kill-safety.ts';
+import { Latencies } from '../../../common/measure/latency.ts';
 import type { TestTopic } from '../../../engine/generator.ts';
-import { Latencies } from '../../../load/latency.ts';
 import { type BrokerState, runBrokerLoss } from './broker-loss.ts';
 import { runCatchUp } from './catch-up.ts';
-import { objectionTo, type Replication } from './kill-safety.ts';
 import type { PeakLoad } from './peak-load.ts';
 import { phaseSecondsOf } from './plan.ts';
 import { Recorder } from './recorder.ts';

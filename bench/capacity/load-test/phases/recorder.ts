@@ -1,8 +1,8 @@
 /** Divides a running peak load into stages, judges each, and records the timeline. */
 
+import { Latencies } from '../../../common/measure/latency.ts';
 import { overloadOf, readsPerSecondOf, recordsPerSecondOf, type TestTopic } from '../../../engine/generator.ts';
 import { lagSecondsMax } from '../../../engine/judge.ts';
-import { Latencies } from '../../../load/latency.ts';
 import type { Schedule } from '../steps.ts';
 import type { Interval, PeakLoad, Reading, ThreadUsage } from './peak-load.ts';
 import { BASELINES_MAX, flushSecondsMax, TAIL_SECONDS } from './plan.ts';

@@ -1,7 +1,7 @@
 /** Runs the phases on the topics of the steps. Whatever ends them, the load stops and then the broker is restored. */
 import type { AdminCalls } from '@mqlab/core/client/admin/admin-calls.ts';
-import { registerCleanup } from '../../../cleanup/cleanups.ts';
-import { messageOf } from '../../../cleanup/with-cleanup.ts';
+import { registerCleanup } from '../../../common/cleanup/cleanups.ts';
+import { messageOf } from '../../../common/cleanup/with-cleanup.ts';
 import type { Target } from '../../../engine/generator.ts';
 import type { BrokerControl } from '../../../engine/local-cluster.ts';
 import type { Schedule } from '../steps.ts';

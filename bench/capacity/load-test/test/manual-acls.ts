@@ -1,7 +1,7 @@
 /** The ACLs in the table of the load test's manual. */
 import { readFileSync } from 'node:fs';
 import type { AclBinding } from '@mqlab/core/client/admin/acls.ts';
-import { TOPIC_PREFIX_DEFAULT } from '../../../cleanup/topic-prefix.ts';
+import { TOPIC_PREFIX_DEFAULT } from '../../../common/cleanup/topic-prefix.ts';
 
 const RESOURCES: Readonly<Record<string, Pick<AclBinding, 'resourceType' | 'resourceName' | 'patternType'>>> = {
   'Topics with': { resourceType: 'TOPIC', resourceName: TOPIC_PREFIX_DEFAULT, patternType: 'PREFIXED' },

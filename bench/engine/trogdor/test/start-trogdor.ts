@@ -7,9 +7,9 @@
 import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { SMALL_JVM } from '../../../peers/kafka/node.ts';
-import { type TrogdorRole, trogdorArgs, trogdorJars } from '../../../peers/trogdor/install.ts';
-import { type RunningServer, startServer } from '../../../start-server.ts';
+import { type RunningServer, startServer } from '../../../common/programs/start-server.ts';
+import { SMALL_JVM } from '../../../internal/peers/kafka/node.ts';
+import { type TrogdorRole, trogdorArgs, trogdorJars } from '../../../internal/peers/trogdor/install.ts';
 
 export interface RunningTrogdor {
   readonly url: string;

@@ -63,7 +63,7 @@
       <artifactId>mysql-connector-j</artifactId>
       <version>9.7.0</version>
     </dependency>
-    <!-- Enough to compile. run-rocketmq.ts adds the rest from bench/peers/rocketmq, which must have the same version. -->
+    <!-- Enough to compile. run-rocketmq.ts adds the rest from bench/internal/peers/rocketmq, which must have the same version. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client</artifactId>

@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startRocketmq } from '@mqlab/bench/peers/rocketmq/server.ts';
-import { resolveJars } from '@mqlab/bench/toolchains/java.ts';
+import { resolveJars } from '@mqlab/bench/common/toolchains/java.ts';
+import { startRocketmq } from '@mqlab/bench/internal/peers/rocketmq/server.ts';
 import { compileExamples, resultsOf, runExamples } from './examples.ts';
 
 const application = await compileExamples();
 if ('missing' in application) throw new Error(application.missing);
-const jars = await resolveJars(join(import.meta.dirname, '../../../../bench/peers/rocketmq/pom.xml'));
+const jars = await resolveJars(join(import.meta.dirname, '../../../../bench/internal/peers/rocketmq/pom.xml'));
 if ('missing' in jars) throw new Error(jars.missing);
 // The servers' jars would configure logging to the home directory.
 const SERVER_JAR = /rocketmq-(?:broker|namesrv|controller|tools|shaded-slf4j)/;

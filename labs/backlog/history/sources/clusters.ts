@@ -1,6 +1,6 @@
 /** Keeps the series of different clusters apart, by their labels and `--selector`. */
-import { clustersBy, isClusterLabel, selectedLabels } from '@mqlab/bench/capacity/prometheus/labels.ts';
-import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
+import { clustersBy, isClusterLabel, selectedLabels } from '@mqlab/bench/common/prometheus/labels.ts';
+import type { Labels } from '@mqlab/bench/common/prometheus/query.ts';
 import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';

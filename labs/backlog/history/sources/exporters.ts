@@ -1,7 +1,7 @@
 /** Finds the exporter that has a group's lag in Prometheus, and builds the expressions that read it. */
-import { isClusterLabel } from '@mqlab/bench/capacity/prometheus/labels.ts';
-import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
-import { named, type Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
+import { isClusterLabel } from '@mqlab/bench/common/prometheus/labels.ts';
+import type { Labels } from '@mqlab/bench/common/prometheus/query.ts';
+import { named, type Reader } from '@mqlab/bench/common/prometheus/reader.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';
 import type { HistoryFlags } from '../readings.ts';

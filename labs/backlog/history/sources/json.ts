@@ -1,5 +1,5 @@
 /** Finds the JSON documents in a file, between times and prompts, and gives each to the reader of its tool. */
-import { resultOf } from '@mqlab/bench/capacity/prometheus/query.ts';
+import { resultOf } from '@mqlab/bench/common/prometheus/query.ts';
 import { excessOfNesting } from '@mqlab/core/ports/real/file-limits.ts';
 import { readBurrow } from './burrow.ts';
 import { errorAt, type Place, quoted } from './messages.ts';

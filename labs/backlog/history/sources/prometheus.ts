@@ -4,9 +4,9 @@
  * Invariant: a reading has the time of its scrape and not that of the query's step, so no scrape counts twice.
  */
 
-import { type Labels, type Query, type Sample, withWarnings } from '@mqlab/bench/capacity/prometheus/query.ts';
-import { Reader } from '@mqlab/bench/capacity/prometheus/reader.ts';
-import { withoutCredentials } from '@mqlab/bench/cleanup/command-line.ts';
+import { withoutCredentials } from '@mqlab/bench/common/cleanup/command-line.ts';
+import { type Labels, type Query, type Sample, withWarnings } from '@mqlab/bench/common/prometheus/query.ts';
+import { Reader } from '@mqlab/bench/common/prometheus/reader.ts';
 import { largest } from '@mqlab/core/support/lists.ts';
 import { durationSeconds } from '@mqlab/core/support/units.ts';
 import { POLL_RECORDS } from '../../live/stalls.ts';

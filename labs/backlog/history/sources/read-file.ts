@@ -1,8 +1,8 @@
 /** Streams one file of `--from` into the sheet. Its first lines decide which tool wrote it. */
 import { stripVTControlCharacters } from 'node:util';
+import { InputError } from '@mqlab/bench/common/records-file/input-error.ts';
+import { decoded, textOf } from '@mqlab/bench/common/records-file/text.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { InputError } from '../../../kit/records-file/input-error.ts';
-import { decoded, textOf } from '../../../kit/records-file/text.ts';
 import { DescribeReader, guessLayout, hasOffsetsHeader } from './describe.ts';
 import { isJson, JsonReader } from './json.ts';
 import { EXPORTER_NAMES } from './lag-metrics.ts';

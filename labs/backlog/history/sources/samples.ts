@@ -1,7 +1,7 @@
 /** Stores the samples of one scrape, whether it was saved to a file or comes from Prometheus. */
 
-import { isClusterLabel } from '@mqlab/bench/capacity/prometheus/labels.ts';
-import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
+import { isClusterLabel } from '@mqlab/bench/common/prometheus/labels.ts';
+import type { Labels } from '@mqlab/bench/common/prometheus/query.ts';
 import { sum } from '@mqlab/core/support/lists.ts';
 import { POLL_RECORDS } from '../../live/stalls.ts';
 import { severalClusters } from './clusters.ts';

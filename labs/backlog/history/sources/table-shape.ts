@@ -1,7 +1,8 @@
 /** Finds the delimiter, the header and the time column of a table from its first lines. */
+
+import { dialectOf } from '@mqlab/bench/common/records-file/dialect.ts';
 import { secondsPer } from '@mqlab/core/support/units.ts';
 import { parse } from 'csv-parse/sync';
-import { dialectOf } from '../../../kit/records-file/dialect.ts';
 import { isCount, isMissing, isQuantity } from './counts.ts';
 import { meaningOf, spaced } from './series-names.ts';
 import { DAY, exactStamp, leadingStamp, type Stamp, stampOf } from './stamps.ts';

@@ -1,7 +1,7 @@
 /** Reads a table of times and lags. It is wide (a column per series), long (a row per series and time), or both. */
 
-import { isClusterLabel } from '@mqlab/bench/capacity/prometheus/labels.ts';
-import type { Labels } from '@mqlab/bench/capacity/prometheus/query.ts';
+import { isClusterLabel } from '@mqlab/bench/common/prometheus/labels.ts';
+import type { Labels } from '@mqlab/bench/common/prometheus/query.ts';
 import { sum } from '@mqlab/core/support/lists.ts';
 import { Counts, isCount, isMissing, isQuantity } from './counts.ts';
 import { errorAt, listed, type Place, quoted, where } from './messages.ts';

@@ -6,8 +6,8 @@ import type { Duplex } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { java } from '@mqlab/core/test/foreign/java.ts';
 import type { Step } from '../../output/steps.ts';
 

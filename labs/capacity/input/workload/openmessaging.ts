@@ -1,8 +1,8 @@
 /** Reads a workload file of the OpenMessaging Benchmark as the topics of a plan. */
 
 import type { Compression } from '@mqlab/bench/capacity/model/constants.ts';
-import type { OpenMessagingWorkload } from '@mqlab/bench/openmessaging.ts';
-import { workloadValues } from '@mqlab/bench/openmessaging-values.ts';
+import type { OpenMessagingWorkload } from '@mqlab/bench/common/workload/openmessaging.ts';
+import { workloadValues } from '@mqlab/bench/common/workload/openmessaging-values.ts';
 import { compress } from '@mqlab/core/protocol/compression.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { ignoredFieldsNotes } from './columns.ts';

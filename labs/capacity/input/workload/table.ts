@@ -2,10 +2,10 @@
 
 import type { TopicLoad } from '@mqlab/bench/capacity/model/question.ts';
 import { namesText } from '@mqlab/bench/capacity/words.ts';
+import { STATED_DELIMITER } from '@mqlab/bench/common/records-file/dialect.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { CsvError, parse } from 'csv-parse/sync';
-import { STATED_DELIMITER } from '../../../kit/records-file/dialect.ts';
 import { type Column, cellOf, columnOf, type Field, isOtherTopicConfig, isRemark, readingNotes } from './columns.ts';
 import { PLACEHOLDER } from './placeholders.ts';
 import { resemblesField, suggestionText, VALID_NAMES } from './unknown-columns.ts';

@@ -11,8 +11,8 @@ import {
   withMessageSize,
 } from '@mqlab/bench/capacity/topic-fields.ts';
 import { andOthers } from '@mqlab/bench/capacity/words.ts';
-import { isOpenMessaging, openMessagingWorkload } from '@mqlab/bench/openmessaging.ts';
-import { parseYaml } from '@mqlab/bench/yaml.ts';
+import { isOpenMessaging, openMessagingWorkload } from '@mqlab/bench/common/workload/openmessaging.ts';
+import { parseYaml } from '@mqlab/bench/common/workload/yaml.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { checkValues } from '@mqlab/core/ports/real/file-limits.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';

@@ -6,6 +6,7 @@
  * which only the first topic loses data.
  */
 
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { AxisMark, LineChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { inSimulator } from '../../../kit/application/in-simulator.ts';
@@ -13,7 +14,6 @@ import { applyChecks } from '../../../kit/checkers/check.ts';
 import { lostWrite } from '../../../kit/checkers/lost-write.ts';
 import { seedOf } from '../../../kit/engine/search.ts';
 import { type Operation, Recorder } from '../../../kit/history/history.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import { SAFE, type Setup } from '../app/writer.ts';
 import { BROKER_SETTINGS, BROKERS, CONTROLLERS } from '../cluster.ts';
 import type { AcksPlan } from '../plan.ts';

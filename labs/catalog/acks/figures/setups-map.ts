@@ -5,6 +5,7 @@
  * runs lost an acknowledged record, or the longest wait of a producer.
  */
 
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { HeatCell, HeatMapChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { inSimulator } from '../../../kit/application/in-simulator.ts';
@@ -14,7 +15,6 @@ import { seedOf } from '../../../kit/engine/search.ts';
 import type { Fault, FaultKind } from '../../../kit/faults/plan.ts';
 import { measured } from '../../../kit/figures.ts';
 import { type History, Recorder } from '../../../kit/history/history.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import { ALL_REPLICAS, type Setup } from '../app/writer.ts';
 import { BROKER_SETTINGS, BROKERS, CONTROLLERS, SESSION_MS } from '../cluster.ts';
 import { type AcksPlan, LONG_MS } from '../plan.ts';

@@ -4,12 +4,12 @@
  * Rounds are interleaved, each with a new group. The consumer does no processing, so this is the highest possible cost.
  */
 
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { flightsOf } from '../../../kit/application/flights.ts';
 import { nextOffset } from '../../../kit/application/next-offsets.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 
 export const PRICED = ['auto', 'async-batch', 'sync-batch', 'sync-record'] as const;

@@ -3,9 +3,9 @@
  * pattern.
  */
 
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { percentile } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
+import { percentile } from '@mqlab/core/support/statistics.ts';
 import type { HeatMapChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow, Table, TableCell } from '@mqlab/reports/run-data.ts';
 import { QUICK_GROUPS } from '../../../kit/application/group-settings.ts';

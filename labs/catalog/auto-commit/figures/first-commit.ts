@@ -8,7 +8,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
 import { watchCommits } from '../../../kit/application/commit-watch.ts';
 import { CLIENT_NAMES, type ClientName } from '../../../kit/drivers/driver.ts';
 import type { Target } from '../../../kit/targets/target.ts';

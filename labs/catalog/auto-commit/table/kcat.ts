@@ -6,7 +6,7 @@
 
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
 import type { Crew, Post } from './crew.ts';
 
 export const KCAT = {

@@ -1,12 +1,12 @@
 /** Measures what a fan-out gains with CPU-bound work, and what dispatch by key costs. */
 import { availableParallelism } from 'node:os';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { Piscina } from 'piscina';
 import { measured } from '../../../kit/figures.ts';
 import type { FigureContext, LabCosts } from '../../../kit/lab.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { drainOn, REAL_CONSUMERS_MAX } from '../drain/targets.ts';
 import type { DrainLayout } from '../layouts.ts';

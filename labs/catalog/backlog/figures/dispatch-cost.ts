@@ -3,9 +3,10 @@
  *
  * Both use the same records and settings. Latency is from the send to the acknowledgement.
  */
-import { percentile } from '@mqlab/bench/measure/statistics.ts';
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
+import { percentile } from '@mqlab/core/support/statistics.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { dispatchByKey, dispatchRoundRobin } from '../app/dispatcher.ts';
 import { PARAMETERS } from '../parameters.ts';

@@ -1,6 +1,7 @@
 /** Deprecated adapters over `drain/observe.ts` and `model.ts`, for one source partition and the default factor. */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { keysOf } from '../../../kit/parameters/keys.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { observeDrain } from '../drain/observe.ts';
 import { type DrainLayout, fullestOf, isForwarded, loadsOf } from '../layouts.ts';

@@ -1,7 +1,8 @@
 /** The throughput of one consumer by max.poll.records, with light and with heavy work. */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
 import { measured } from '../../../kit/figures.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { measurePollSize, POLL_SIZES } from './poll-size.ts';
 import type { Results } from './results.ts';

@@ -3,8 +3,9 @@
  *
  * Each poll costs one commit round trip, so larger polls help only while that time dominates.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { consume } from '../app/consumer.ts';
 

@@ -5,14 +5,14 @@
  */
 
 import { join } from 'node:path';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { BarChart } from '@mqlab/reports/chart-spec.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import { Bench } from 'tinybench';
 import { flightsOf } from '../../../kit/application/flights.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import { EmbeddedDatabase } from '../../../kit/stores/embedded-database.ts';
 import { EmbeddedRedis } from '../../../kit/stores/embedded-redis.ts';
 import { uniqueStoreName } from '../../../kit/stores/open-stores.ts';

@@ -4,10 +4,11 @@
  *
  * The delay runs from writing the id to the next poll of the record, in simulated time.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { ScatterChart } from '@mqlab/reports/chart-spec.ts';
 import { runPlan } from '../../../kit/engine/run-plan.ts';
 import type { Scenario } from '../../../kit/lab.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { DedupPlan } from '../plan.ts';
 import { runDedup } from '../run.ts';
 import { runSettingsOf, SCENARIOS } from '../scenarios.ts';

@@ -3,11 +3,12 @@
  *
  * Each simulator run reports the state at the time of the fault, and a cell shows the worst outcome for that state.
  */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import type { HeatCell, HeatMapChart } from '@mqlab/reports/chart-spec.ts';
 import { effectCount } from '../../../kit/checkers/effect-count.ts';
 import { runPlan } from '../../../kit/engine/run-plan.ts';
 import type { Fault } from '../../../kit/faults/plan.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import { lastWriter } from '../checks.ts';
 import type { DedupPlan } from '../plan.ts';
 import { MOMENTS, type Moment } from '../progress.ts';

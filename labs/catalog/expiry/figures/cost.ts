@@ -6,8 +6,8 @@
 
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import type { Figure, PriceRow } from '@mqlab/reports/run-data.ts';
 import type { ClientDriver } from '../../../kit/drivers/driver.ts';

@@ -5,12 +5,12 @@
  * continues until the client receives a record, whose offset shows where it started.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { EARLIEST_TIMESTAMP } from '@mqlab/core/client/consumer/timestamps.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { flightsOf } from '../../../kit/application/flights.ts';
 import { openDriver } from '../../../kit/drivers/open-driver.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import type { Target } from '../../../kit/targets/target.ts';
 import { type FirstSeen, type ResetWay, resetWays } from './reset-ways.ts';
 

@@ -4,8 +4,8 @@
  * Invariant: the pause comes from the scenario's run, and lasts from the last send until the new partitions exist.
  */
 
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { QUICK_GROUPS } from '../../../kit/application/group-settings.ts';
 import { Recorder } from '../../../kit/history/history.ts';

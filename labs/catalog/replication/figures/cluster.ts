@@ -4,11 +4,11 @@
  * Invariant: inspection has no side effects. Node state is visible only in the simulator, and metadata on every target.
  */
 
+import type { PartitionState } from '@mqlab/bench/common/broker-kill/cluster-view.ts';
 import type { LogView, NodeView } from '@mqlab/core/broker/node-view.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { addressOf } from '@mqlab/core/client/client-config.ts';
 import { sleep } from '@mqlab/core/ports/clock.ts';
-import type { PartitionState } from '../../../kit/targets/cluster-view.ts';
 import type { AppProcess, Target } from '../../../kit/targets/target.ts';
 
 const LOOK_MS = 20;

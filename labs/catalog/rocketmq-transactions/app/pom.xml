@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The class path of the lab's programs. The version of RocketMQ must be that of bench/peers/rocketmq. -->
+<!-- The class path of the lab's programs. The version of RocketMQ must be that of bench/internal/peers/rocketmq. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>mqlab</groupId>

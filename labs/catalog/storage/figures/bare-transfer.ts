@@ -1,6 +1,6 @@
 /** The reference for C56: what sendfile saves on this machine for a loop that only sends a cached file over loopback. */
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureTransfer } from '@mqlab/bench/micro/transfer.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { measureTransfer } from '@mqlab/bench/internal/micro/transfer.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 
 const FILE_BYTES = 128 * 2 ** 20;

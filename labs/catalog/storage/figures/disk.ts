@@ -9,10 +9,10 @@
 import { randomFillSync } from 'node:crypto';
 import { closeSync, fdatasyncSync, openSync, readSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
 import { platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { posix } from '@mqlab/core/ports/real/posix.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 
 const FILE_BYTES = 64 * 1024 * 1024;

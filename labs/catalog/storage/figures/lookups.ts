@@ -7,7 +7,8 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { Log } from '@mqlab/core/log/log.ts';
 import { DEFAULT_LOG_CONFIG } from '@mqlab/core/log/log-config.ts';
 import type { File, Files } from '@mqlab/core/ports/files.ts';
@@ -15,7 +16,6 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { buildBatch } from '@mqlab/core/protocol/record-batch-builder.ts';
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { measured } from '../../../kit/figures.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 
 const LOG_BYTES = 32 * 1024 * 1024;
 const SEGMENT_BYTES = 4 * 1024 * 1024;

@@ -9,10 +9,10 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { threadSeconds } from '@mqlab/bench/load/process-usage.ts';
-import { medianFigure } from '@mqlab/bench/measure/median-figure.ts';
-import { measureRounds } from '@mqlab/bench/measure/rounds.ts';
-import { median } from '@mqlab/bench/measure/statistics.ts';
+import { medianFigure } from '@mqlab/bench/common/measure/median-figure.ts';
+import { threadSeconds } from '@mqlab/bench/common/measure/process-usage.ts';
+import { measureRounds } from '@mqlab/bench/common/measure/rounds.ts';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { LATEST_TIMESTAMP } from '@mqlab/core/client/consumer/timestamps.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
@@ -20,9 +20,9 @@ import { NodeProcess } from '@mqlab/core/local-cluster/node-process.ts';
 import { platformHas, platformLacks } from '@mqlab/core/ports/real/platform.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { buildBatch } from '@mqlab/core/protocol/record-batch-builder.ts';
+import { median } from '@mqlab/core/support/statistics.ts';
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
 import { measured } from '../../../kit/figures.ts';
-import type { InputRecord } from '../../../kit/records-file/input.ts';
 import { measureBareTransfer } from './bare-transfer.ts';
 import { fetchFrame, produceFrame, RawClient } from './raw-client.ts';
 

@@ -1,7 +1,7 @@
 // Builds and checks the RabbitMQ programs.
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Missing } from '@mqlab/bench/toolchains/build.ts';
+import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
 import { buildPrograms, type Language, type Launcher } from '../../harness/programs.ts';
 import { POST_ORDER, runCheck } from '../../harness/run-check.ts';
 import type { FaultKind } from '../../service/plan/fault.ts';

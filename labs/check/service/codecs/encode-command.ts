@@ -1,8 +1,8 @@
 /** Runs the user's `--encode` command, which reads one message on stdin and writes its bytes to stdout. */
 
 import { spawn } from 'node:child_process';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
-import { killProgram, signalQuietly } from '@mqlab/bench/programs/kill.ts';
+import { killProgram, signalQuietly } from '@mqlab/bench/common/programs/kill.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { CheckSetupError } from '../result.ts';
 import { UNESCAPE, unescapedBytes } from './escaped-bytes.ts';

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { findProgram } from '@mqlab/bench/programs/start.ts';
+import { findProgram } from '@mqlab/bench/common/programs/start.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { ListedConnections, Listings } from './listed-connections.ts';
 

@@ -4,7 +4,7 @@
  * A listing takes from 50 ms to a second, so it runs in the background, and all services share it. A look shows what
  * the listings have found until then.
  */
-import { familyIn, type ProcessRow, processTable } from '@mqlab/bench/programs/process-table.ts';
+import { familyIn, type ProcessRow, processTable } from '@mqlab/bench/common/programs/process-table.ts';
 import { type SocketRow, socketTable } from '@mqlab/core/ports/real/socket-table.ts';
 import { CLOCK } from '../clock.ts';
 import { portOf, type Watched } from './connections.ts';

@@ -6,9 +6,9 @@
  */
 
 import { resolve } from 'node:path';
+import { type InputRecord, readInput } from '@mqlab/bench/common/records-file/input.ts';
 import type { Random } from '@mqlab/core/ports/random.ts';
 import { realRandom } from '@mqlab/core/ports/real/random.ts';
-import { type InputRecord, readInput } from '../../../kit/records-file/input.ts';
 import { fixedFormatOf, isFixedFormat, newFixedId } from '../id-formats.ts';
 import type { Write } from '../judge/holding.ts';
 import type { Lens } from '../stores/collection.ts';

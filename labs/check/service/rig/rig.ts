@@ -7,7 +7,7 @@
  * Invariant: every wait goes through `tick`, which enforces the time limit and accounts for the time.
  */
 
-import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { type RegisteredCleanup, registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
 import { isQueued } from '../broker-terms.ts';
 import type { Clock } from '../clock.ts';
 import { dependencyProblem } from '../discovery/brokers/sentences.ts';

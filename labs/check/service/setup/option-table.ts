@@ -2,7 +2,7 @@
  * Every option of a check. The flags and their help, the keys of `mqlab.yaml`, the type checks, the JSON Schema and the
  * reference all come from this table. `settings.ts` checks what a type cannot say, such as combinations.
  */
-import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { TOPIC_PREFIX_DEFAULT } from '@mqlab/bench/common/cleanup/topic-prefix.ts';
 import { languages } from '@mqlab/reports/language/languages.ts';
 import { KAFKA, RABBITMQ } from '../broker-terms.ts';
 import { BACKLOG_MAX } from '../faults/dose.ts';

@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { checkedTopicPrefix } from '@mqlab/bench/cleanup/topic-prefix.ts';
+import { checkedTopicPrefix } from '@mqlab/bench/common/cleanup/topic-prefix.ts';
 import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { durationSeconds } from '@mqlab/core/support/units.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';

@@ -2,7 +2,7 @@
 
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Missing } from '@mqlab/bench/toolchains/build.ts';
+import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
 import { buildPrograms, type Launcher } from '../../harness/programs.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../harness/rabbitmq.ts';
 import { type CheckOutcome, runCheck } from '../../harness/run-check.ts';

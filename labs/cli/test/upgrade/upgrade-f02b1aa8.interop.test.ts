@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { runTool } from '@mqlab/bench/toolchains/build.ts';
+import { runTool } from '@mqlab/bench/common/toolchains/build.ts';
 import { expect, test } from 'vitest';
 import { skipped } from '../../../../core/test/foreign/harness.ts';
 import { whyNoRabbitmq } from '../../../check/harness/rabbitmq.ts';

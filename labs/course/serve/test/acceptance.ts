@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { QUICK_JVM } from '@mqlab/bench/toolchains/jvm.ts';
+import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { kafkaClasspath, tools } from '@mqlab/core/test/foreign/java.ts';
 import { exposedPorts } from '@mqlab/core/test/listening.ts';
 

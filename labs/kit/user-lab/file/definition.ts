@@ -1,4 +1,6 @@
 /** Validates what a lab file exports, and resolves it for one set of parameters. */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { SimRandom } from '@mqlab/core/ports/sim/random.ts';
 import { expected, mapOf, matching, object, oneOf, string, text } from '@mqlab/reports/schema.ts';
 import * as v from 'valibot';
@@ -9,7 +11,6 @@ import {
   withDefaults,
 } from '../../parameters/parameter.ts';
 import { parseValue, UNITS } from '../../parameters/values.ts';
-import type { InputRecord } from '../../records-file/input.ts';
 import type { LabCheck, LabCheckName, LabDefinition } from '../define-lab.ts';
 import { FAULTS, faultsOfCluster } from '../fault-kinds.ts';
 import { type Application, applicationOf, CLUSTER, fieldsOf, SIDES, type Side } from './application.ts';

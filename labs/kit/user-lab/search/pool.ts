@@ -5,9 +5,9 @@
  * package cannot.
  */
 import { availableParallelism } from 'node:os';
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { Piscina } from 'piscina';
 import type { ParameterValues } from '../../parameters/parameter.ts';
-import type { InputRecord } from '../../records-file/input.ts';
 import { LabFileError } from '../file/lab-error.ts';
 import { shown } from '../file/program.ts';
 import type { TrialRunner, TrialTask } from './task.ts';

@@ -1,7 +1,8 @@
 /** A thread of `pool.ts`. */
+
+import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';
 import { workerData } from 'piscina';
 import type { ParameterValues } from '../../parameters/parameter.ts';
-import type { InputRecord } from '../../records-file/input.ts';
 import { setupOf } from '../file/definition.ts';
 import { Program } from '../file/program.ts';
 import type { Trial } from '../trial.ts';

@@ -1,4 +1,4 @@
-import type { Missing } from '@mqlab/bench/toolchains/build.ts';
+import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
 import { afterAll, beforeAll, expect, inject, type TestContext } from 'vitest';
 import { INSTALL_MS_MAX } from '../../test/installed.ts';
 import type { Running, System } from './systems.ts';

@@ -3,12 +3,12 @@
  * run. It is a separate process, because that loads all labs faster than the test runner.
  */
 
+import { nameInput, sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import { storyRunOf } from '@mqlab/reports/story/story-run.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { replayToken } from '../../../kit/engine/replay-token.ts';
 import { runPlan } from '../../../kit/engine/run-plan.ts';
 import { planOf } from '../../../kit/engine/search.ts';
-import { nameInput, sharedInput } from '../../../kit/records-file/input.ts';
 import { labNames, loadLab } from '../../../kit/registry.ts';
 import { playStory } from '../story-run.ts';
 

@@ -5,7 +5,7 @@
  * The service sees its own names, because its proxies translate them. Methods here take the service's names.
  */
 
-import { ClusterResources } from '@mqlab/bench/cleanup/cluster-resources.ts';
+import { ClusterResources } from '@mqlab/bench/common/cleanup/cluster-resources.ts';
 import { commandPorts } from '@mqlab/core/cli/kit/command-ports.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { fenceProducer } from '@mqlab/core/client/admin/transactions.ts';

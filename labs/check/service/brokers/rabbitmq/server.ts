@@ -1,9 +1,14 @@
 /** The RabbitMQ that `--broker rabbitmq` starts in a temporary directory. It keeps its port across a restart. */
 
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
-import { epmdCommand, findRabbitmq, nodeCommand, type RabbitmqNode } from '@mqlab/bench/peers/rabbitmq/server.ts';
-import { howToInstall } from '@mqlab/bench/programs/install-advice.ts';
-import { type RunningServer, type ServerCommand, startServer } from '@mqlab/bench/start-server.ts';
+import { registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
+import { howToInstall } from '@mqlab/bench/common/programs/install-advice.ts';
+import { type RunningServer, type ServerCommand, startServer } from '@mqlab/bench/common/programs/start-server.ts';
+import {
+  epmdCommand,
+  findRabbitmq,
+  nodeCommand,
+  type RabbitmqNode,
+} from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { CheckSetupError } from '../../result.ts';

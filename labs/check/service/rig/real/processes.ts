@@ -7,10 +7,10 @@
 import type { ChildProcess, SpawnOptions } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { killOnExit } from '@mqlab/bench/kill-on-exit.ts';
-import { killProgram, signalQuietly } from '@mqlab/bench/programs/kill.ts';
-import { familyIn, processTable } from '@mqlab/bench/programs/process-table.ts';
-import { spawnProgram } from '@mqlab/bench/programs/start.ts';
+import { killProgram, signalQuietly } from '@mqlab/bench/common/programs/kill.ts';
+import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
+import { familyIn, processTable } from '@mqlab/bench/common/programs/process-table.ts';
+import { spawnProgram } from '@mqlab/bench/common/programs/start.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { attempt } from '../../attempt.ts';
 import { statOf } from '../../discovery/connections.ts';

@@ -7,7 +7,7 @@
  * - Everything in the namespace is leased. `close` deletes it. If mqlab is killed, RabbitMQ does when the lease ends.
  */
 
-import { registerCleanup } from '@mqlab/bench/cleanup/cleanups.ts';
+import { registerCleanup } from '@mqlab/bench/common/cleanup/cleanups.ts';
 import type { ConfirmChannel } from 'amqplib';
 import type { Clock } from '../../../clock.ts';
 import type { Listener } from '../../../network.ts';

@@ -1,0 +1,61 @@
+/**
+ * Measures the time from process start to the first acknowledged record, and idle memory and CPU usage.
+ *
+ * The time includes creating the topic. It excludes one-time setup such as formatting the storage.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { monotonicMs } from '../../common/measure/monotonic.ts';
+import { usageOfAll } from '../../common/measure/process-usage.ts';
+import { writeBack } from '../load/page-cache.ts';
+import type { PeerTopic } from '../peers/peer.ts';
+import { Session, type System } from './session.ts';
+
+/** The workload name in results. */
+export const START_UP = 'start-up';
+
+export interface StartUp {
+  readonly firstAcknowledgedMs: number;
+  readonly rssBytesIdle: number | null;
+  /** CPU usage while idle, in percent of one core. */
+  readonly cpuPercentIdle: number | null;
+}
+
+const SETTLE_MS = 1_000;
+
+export async function measureStartUp(system: System, idleMs: number): Promise<StartUp> {
+  await writeBack();
+  const session = await Session.open(system, false);
+  try {
+    const startMs = await firstAcknowledgedMs(session);
+    await sleep(SETTLE_MS);
+    const before = usageOfAll(session.running.pids);
+    await sleep(idleMs);
+    const after = usageOfAll(session.running.pids);
+    return {
+      firstAcknowledgedMs: startMs,
+      rssBytesIdle: after?.rssBytes ?? null,
+      cpuPercentIdle:
+        before === null || after === null ? null : ((after.cpuSeconds - before.cpuSeconds) / (idleMs / 1000)) * 100,
+    };
+  } finally {
+    await session.close();
+  }
+}
+
+/**
+ * Starts and stops the server once, before a measured start. This loads the program and `dataDir` into the page
+ * cache. It also flushes dirty pages, which would delay the fsyncs of the
+ * next start.
+ */
+export async function rehearseStart(system: System, dataDir?: string): Promise<void> {
+  const session = await Session.open(system, false, dataDir);
+  await session.close(dataDir !== undefined);
+  await writeBack();
+}
+
+/** Call right after `Session.open`. Without `topic`, creating one is part of the time. */
+export async function firstAcknowledgedMs(session: Session, topic?: PeerTopic): Promise<number> {
+  const readyMs = monotonicMs();
+  await session.produceOne(topic ?? (await session.newTopics(1, 1))[0]!);
+  return session.running.startMs + monotonicMs() - readyMs;
+}
