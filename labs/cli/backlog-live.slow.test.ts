@@ -1,12 +1,12 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { FETCH_BYTES_MAX } from '@mqlab/bench/backlog/live/sample-records.ts';
 import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { afterAll, expect, test } from 'vitest';
-import { FETCH_BYTES_MAX } from '../backlog/live/sample-records.ts';
 import { answerOf, backlog } from './test/backlog.ts';
 
 const GROUP = 'bill<b>ing $(id) | x';

@@ -1,9 +1,9 @@
 /** The flags of `mqlab backlog`. Those that `mqlab capacity` also has mean the same. */
 
+import type { BacklogFlags } from '@mqlab/bench/backlog/inputs.ts';
+import type { Rehearse } from '@mqlab/bench/backlog/rehearsal/result.ts';
 import { command, type Flag, flag } from '@mqlab/core/cli/kit/flags.ts';
 import type { Command } from 'commander';
-import type { BacklogFlags } from '../backlog/inputs.ts';
-import type { Rehearse } from '../backlog/rehearsal/result.ts';
 import { langFlag } from './learner-flags.ts';
 
 export function backlogCommand(): Command {
@@ -80,8 +80,8 @@ export function backlogCommand(): Command {
       langFlag('en'),
       flag('--json', 'Print the result as one JSON object'),
     ],
-  }).action(async (flags: BacklogFlags) => (await import('../backlog/run.ts')).runBacklog(flags, rehearse));
+  }).action(async (flags: BacklogFlags) => (await import('@mqlab/bench/backlog/run.ts')).runBacklog(flags, rehearse));
 }
 
 const rehearse: Rehearse = async (run, onProgress) =>
-  (await import('../backlog/rehearsal/rehearse.ts')).rehearse(run, { target: 'local', onProgress });
+  (await import('../rehearsal/rehearse.ts')).rehearse(run, { target: 'local', onProgress });

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
+import { planOf } from '@mqlab/bench/capacity/test/command.ts';
 import { checkRunData } from '@mqlab/reports/load-run-data.ts';
 import { translatedRun } from '@mqlab/reports/study/labels.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { planOf } from '../capacity/test/command.ts';
 import { experiment } from '../catalog/capacity/experiment.ts';
 import { PLANNER_FLAGS } from '../catalog/capacity/hardware.ts';
 import { lab } from '../catalog/capacity/lab.ts';

@@ -17,7 +17,7 @@ export const labCommands: CommandSet = {
     },
     'Measure:': {
       backlog: async () => (await import('./backlog.ts')).backlogCommand(),
-      capacity: async () => (await import('./capacity.ts')).capacityCommand(),
+      capacity: async () => (await import('@mqlab/bench/cli/capacity.ts')).capacityCommand(),
     },
   },
   usageErrors: [

@@ -1,6 +1,6 @@
+import { answerOf } from '@mqlab/bench/capacity/answer.ts';
+import { hardwareOf } from '@mqlab/bench/capacity/input/hardware.ts';
 import { expect, test } from 'vitest';
-import { answerOf } from '../capacity/answer.ts';
-import { hardwareOf } from '../capacity/input/hardware.ts';
 import { adviceTexts, dollars } from './page/planner-advice.ts';
 import { PLANNER_WORDS } from './page/planner-words.ts';
 

@@ -1,8 +1,8 @@
 /** The lines of a plan on the number of brokers and on CPU. */
 import { cpuScaleOf, LIMIT_COSTS } from '../cpu/limit/limit-model.ts';
 import { CPU_COSTS, idleCoresOf } from '../cpu/usage/usage-model.ts';
-import { calc, line, type PlanLine, thumb } from '../plan-line.ts';
-import { RULE_BROKER_BYTES_PER_SECOND, ruleOfThumb } from '../rule-of-thumb.ts';
+import { calc, line, type PlanLine, thumb } from '../estimate/plan-line.ts';
+import { RULE_BROKER_BYTES_PER_SECOND, ruleOfThumb } from '../estimate/rule-of-thumb.ts';
 import type { Compression, Constant } from './constants.ts';
 import { type ConstraintName, diskReadsOf } from './constraints.ts';
 import type { Origins } from './explain-inputs.ts';

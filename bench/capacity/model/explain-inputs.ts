@@ -1,7 +1,7 @@
 /** The lines of a plan that are not calculated: its inputs and the controllers. */
-import { borrowed, given } from '../figures.ts';
-import { type CapacityInputs, DAY_SECONDS } from '../inputs.ts';
-import { calc, line, type PlanLine, type PlanSection } from '../plan-line.ts';
+import { borrowed, given } from '../estimate/figures.ts';
+import { type CapacityInputs, DAY_SECONDS } from '../estimate/inputs.ts';
+import { calc, line, type PlanLine, type PlanSection } from '../estimate/plan-line.ts';
 import { CONTROLLERS } from './cost.ts';
 import type { Question } from './question.ts';
 

@@ -5,10 +5,10 @@
  */
 
 import { formatQuantity } from '@mqlab/reports/format.ts';
-import { borrowed, derived, given } from '../figures.ts';
-import { DAY_SECONDS } from '../inputs.ts';
-import { calc, line, type PlanLine, type PlanSection, thumb } from '../plan-line.ts';
-import { RULE_CACHED_SHARE, RULE_HEAP_BYTES, RULE_SEGMENT_BYTES, ruleOfThumb } from '../rule-of-thumb.ts';
+import { borrowed, derived, given } from '../estimate/figures.ts';
+import { DAY_SECONDS } from '../estimate/inputs.ts';
+import { calc, line, type PlanLine, type PlanSection, thumb } from '../estimate/plan-line.ts';
+import { RULE_CACHED_SHARE, RULE_HEAP_BYTES, RULE_SEGMENT_BYTES, ruleOfThumb } from '../estimate/rule-of-thumb.ts';
 import { cacheBytes, heapBytes } from './constraints.ts';
 import { PARTITION_DISK_SHARE, sum } from './demand.ts';
 import { brokerLines, cpuLimitLines, cpuLines, cpuUseLines } from './explain-brokers.ts';

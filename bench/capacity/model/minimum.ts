@@ -1,8 +1,8 @@
 /** The smallest cluster that the zones, the replicas and the tolerated failure allow, whatever the load. */
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
-import { count } from '../words.ts';
 import type { Demand } from './demand.ts';
 import type { Question } from './question.ts';
+import { count } from './words.ts';
 import { replicasForWrites } from './write-stop.ts';
 
 export interface Minimum {

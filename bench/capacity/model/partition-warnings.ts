@@ -2,7 +2,6 @@
 
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
-import { andOthers, namesText } from '../words.ts';
 import {
   busyConsumersOf,
   isSkewed,
@@ -15,6 +14,7 @@ import type { Question, TopicLoad } from './question.ts';
 import { enoughPartitions } from './repartition.ts';
 import type { ClusterPlan } from './size-cluster.ts';
 import { type TopicConstraintName, topicHolds, topicUsageOf } from './topic-constraints.ts';
+import { andOthers, namesText } from './words.ts';
 
 function fixedTopics({ demand }: ClusterPlan): TopicDemand[] {
   return demand.topics

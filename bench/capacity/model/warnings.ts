@@ -4,9 +4,8 @@ import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en, inEnglish, joined } from '@mqlab/reports/language/bilingual.ts';
 import { ORDERS } from '../../common/workload/orders.ts';
 import { cpuScaleOf, LIMIT_COSTS } from '../cpu/limit/limit-model.ts';
-import { DAY_SECONDS } from '../inputs.ts';
+import { DAY_SECONDS } from '../estimate/inputs.ts';
 import { needsStoragePlugin, volumeNearLimit } from '../providers/limits.ts';
-import { count, limitText, shortDuration, TIERED_STORAGE } from '../words.ts';
 import { SAMPLE_RECORDS } from './constants.ts';
 import { cacheBytes, diskReadsOf, sustainedCores, usageOf } from './constraints.ts';
 import { demandOf, isTiered, partitionsOf, sum, type TopicDemand } from './demand.ts';
@@ -14,6 +13,7 @@ import { balanceWarnings, repartitionWarnings, unmetWarnings } from './partition
 import type { Question, TopicLoad } from './question.ts';
 import { boundaryOf } from './search.ts';
 import type { ClusterPlan } from './size-cluster.ts';
+import { count, limitText, shortDuration, TIERED_STORAGE } from './words.ts';
 import { writeStopNote } from './write-stop.ts';
 
 export { replicasForWrites } from './write-stop.ts';

@@ -1,8 +1,8 @@
 /** Whether the tolerated failure stops writes. The page imports this without the other warnings. */
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
-import { namesText } from '../words.ts';
 import { minIsrOf } from './demand.ts';
 import type { Question, TopicLoad } from './question.ts';
+import { namesText } from './words.ts';
 
 function replicasLeft({ tolerate, zones }: Question, replicas: number): number {
   return Math.max(0, replicas - (tolerate === 'zone' ? Math.ceil(replicas / zones) : tolerate));

@@ -1,6 +1,6 @@
 /** Inputs of the capacity model for tests. */
 import fc from 'fast-check';
-import { RECORDED_CONSTANTS } from '../kafka/recorded.ts';
+import { RECORDED_CONSTANTS } from '../measurement/kafka/recorded.ts';
 import { CATALOG } from '../model/catalog.ts';
 import { COMPRESSIONS } from '../model/constants.ts';
 import { DEFAULT_POLICY, type Hardware, type Policy, type Question, type TopicLoad } from '../model/question.ts';

@@ -1,5 +1,5 @@
 /** The model's prediction for a case of the validation. Only the network is scarce, and all of it may be used. */
-import { RECORDED_CONSTANTS } from '../kafka/recorded.ts';
+import { RECORDED_CONSTANTS } from '../measurement/kafka/recorded.ts';
 import { CATALOG, DEFAULT_INSTANCE } from '../model/catalog.ts';
 import { DEFAULT_POLICY } from '../model/question.ts';
 import { assessCluster } from '../model/size-cluster.ts';

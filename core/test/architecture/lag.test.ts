@@ -8,9 +8,9 @@ const LAG = 'core/client/admin/lag.ts';
 const ALLOWED = {
   'the admin client and the broker': 'core/client/ core/broker/ core/groups/ core/log/ core/protocol/',
   'groups that mqlab has created': 'bench/engine/ labs/catalog/ labs/kit/drivers/ labs/playground/',
-  "another tool's output, which has no log start offset": 'labs/backlog/history/',
+  "another tool's output, which has no log start offset": 'bench/backlog/history/',
   'readers that compute no lag':
-    'bench/capacity/live-cluster.ts core/cli/commands/groups.ts labs/kit/monitor/cluster-reader.ts',
+    'bench/capacity/input/live-cluster.ts core/cli/commands/groups.ts labs/kit/monitor/cluster-reader.ts',
 };
 
 const READS_COMMITS = /\.list(Consumer|Share)?GroupOffsets(Each)?\(/;
@@ -37,7 +37,7 @@ test('the check for lag calculations flags a new reader of commits, and a subtra
     'labs/cli/reader.ts': 'const found = await admin.listConsumerGroupOffsets(group);',
     'labs/cli/shared.ts': `${shared} lagOf(await admin.listConsumerGroupOffsets(group));`,
     'labs/console/own.ts': `${shared} const lag = Math.max(0, end - Math.max(position, start));`,
-    'labs/backlog/live/own.ts': 'const lag = last.ends[at]! - last.committed[at]!;',
+    'bench/backlog/live/own.ts': 'const lag = last.ends[at]! - last.committed[at]!;',
   }).map(([path, text]) => ({ path, text }));
-  expect(bypassesIn(files)).toEqual(['labs/cli/reader.ts', 'labs/console/own.ts', 'labs/backlog/live/own.ts']);
+  expect(bypassesIn(files)).toEqual(['labs/cli/reader.ts', 'labs/console/own.ts', 'bench/backlog/live/own.ts']);
 });

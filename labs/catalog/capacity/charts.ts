@@ -1,14 +1,14 @@
 /** The charts of the example and of a load test. */
 
-import { type Figures, sizeTag } from '@mqlab/bench/capacity/figures.ts';
-import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
-import { PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { type Figures, sizeTag } from '@mqlab/bench/capacity/estimate/figures.ts';
+import type { CapacityInputs } from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { PLAN_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { questionOf } from '@mqlab/bench/capacity/estimate/plan.ts';
+import { ruleOfThumb } from '@mqlab/bench/capacity/estimate/rule-of-thumb.ts';
+import type { CapacityMeasured } from '@mqlab/bench/capacity/measurement/measure.ts';
+import { figuresToPlanWith } from '@mqlab/bench/capacity/measurement/recorded.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
-import { questionOf } from '@mqlab/bench/capacity/plan.ts';
-import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import type { ChartSpec, LineChart, LineSeries } from '@mqlab/reports/chart-spec.ts';
-import type { CapacityMeasured } from '../../capacity/measurement/measure.ts';
-import { figuresToPlanWith } from '../../capacity/measurement/recorded.ts';
 
 export function chartsOf(
   taken: CapacityMeasured,

@@ -1,14 +1,14 @@
 /** Judges claims C80 to C84 by their own arithmetic and by the capacity model. Each verdict states its values. */
-import type { Figures } from '@mqlab/bench/capacity/figures.ts';
-import { type CapacityInputs, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import type { Figures } from '@mqlab/bench/capacity/estimate/figures.ts';
+import { type CapacityInputs, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { questionOf } from '@mqlab/bench/capacity/estimate/plan.ts';
+import { ruleOfThumb } from '@mqlab/bench/capacity/estimate/rule-of-thumb.ts';
+import { isDisturbed } from '@mqlab/bench/capacity/measurement/recorded.ts';
 import { HEAP_BYTES } from '@mqlab/bench/capacity/model/constraints.ts';
 import { minimumText } from '@mqlab/bench/capacity/model/minimum.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
-import { questionOf } from '@mqlab/bench/capacity/plan.ts';
-import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { formatFigure, formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import type { ClaimVerdict, Measurement } from '@mqlab/reports/run-data.ts';
-import { isDisturbed } from '../../capacity/measurement/recorded.ts';
 import { verdictIf } from '../../kit/measured-claim.ts';
 import { atLeast } from '../../kit/noise.ts';
 import type { Conclusion } from '../../kit/verdict.ts';

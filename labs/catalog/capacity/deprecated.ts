@@ -1,13 +1,13 @@
 /** @deprecated The model is in `@mqlab/bench/capacity`. Its old deep imports resolve to this file. */
-import type { Figures } from '@mqlab/bench/capacity/figures.ts';
-import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
-import { planCapacity } from '@mqlab/bench/capacity/plan.ts';
+import type { Figures } from '@mqlab/bench/capacity/estimate/figures.ts';
+import type { CapacityInputs } from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { planCapacity } from '@mqlab/bench/capacity/estimate/plan.ts';
 
-export * from '@mqlab/bench/capacity/inputs.ts';
+export * from '@mqlab/bench/capacity/estimate/inputs.ts';
 export {
   EXAMPLE_INPUT_NAMES as NOTES_SAY_INPUTS,
   EXAMPLE_INPUTS as NOTES_INPUTS,
-} from '@mqlab/bench/capacity/inputs.ts';
+} from '@mqlab/bench/capacity/estimate/inputs.ts';
 export {
   RULE_BROKER_BYTES_PER_SECOND as NOTES_BROKER_BYTES_PER_SECOND,
   RULE_CACHED_SHARE as NOTES_CACHED_SHARE,
@@ -16,8 +16,8 @@ export {
   RULE_SEGMENT_BYTES as NOTES_SEGMENT_BYTES,
   type RuleOfThumb as NotesFormula,
   ruleOfThumb as notesFormula,
-} from '@mqlab/bench/capacity/rule-of-thumb.ts';
-export * from '@mqlab/bench/capacity/write-model.ts';
+} from '@mqlab/bench/capacity/estimate/rule-of-thumb.ts';
+export * from '@mqlab/bench/capacity/estimate/write-model.ts';
 
 /** @deprecated Use the `limits` of `planCapacity`. */
 export function limitsOf(inputs: CapacityInputs, figures: Readonly<Figures>): string[] {

@@ -1,9 +1,14 @@
 /** The figures of a plan, for the classic example or the user's workload, and the results of a common rule of thumb. */
-import { derived, type Figures } from '@mqlab/bench/capacity/figures.ts';
-import { type CapacityInputs, EXAMPLE_INPUT_NAMES, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { derived, type Figures } from '@mqlab/bench/capacity/estimate/figures.ts';
+import {
+  type CapacityInputs,
+  EXAMPLE_INPUT_NAMES,
+  EXAMPLE_INPUTS,
+  PLAN_INPUTS,
+} from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { questionOf } from '@mqlab/bench/capacity/estimate/plan.ts';
+import { ruleOfThumb } from '@mqlab/bench/capacity/estimate/rule-of-thumb.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
-import { questionOf } from '@mqlab/bench/capacity/plan.ts';
-import { ruleOfThumb } from '@mqlab/bench/capacity/rule-of-thumb.ts';
 import { SLOW_CONSUMER_MS } from './conclusions.ts';
 import { type Plan, planCapacity } from './plan.ts';
 

@@ -1,10 +1,10 @@
+import { questionOf } from '@mqlab/bench/capacity/estimate/plan.ts';
 import { CONSTRAINT_NAMES, type ConstraintName } from '@mqlab/bench/capacity/model/constraints.ts';
 import { demandOf } from '@mqlab/bench/capacity/model/demand.ts';
 import { minimumReason } from '@mqlab/bench/capacity/model/minimum.ts';
 import { DEFAULT_POLICY } from '@mqlab/bench/capacity/model/question.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';
-import { questionOf } from '@mqlab/bench/capacity/plan.ts';
-import { limitText } from '@mqlab/bench/capacity/words.ts';
+import { limitText } from '@mqlab/bench/capacity/model/words.ts';
 import type { Experiment, Series } from '../../kit/experiment/experiment.ts';
 import type { LabText, Parameter } from '../../kit/parameters/parameter.ts';
 import { UNITS } from '../../kit/parameters/values.ts';

@@ -3,10 +3,10 @@
  * measurements of Apache Kafka. It sends the example's peak load to a local broker.
  * With an external cluster, it also runs a load test and plans with its throughput. `whiteboard.ts` has the arithmetic.
  */
-import { derived, type Figures } from '@mqlab/bench/capacity/figures.ts';
-import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
-import { MEASURE_PLANS } from '../../capacity/measurement/measure-plans.ts';
-import { figuresOf } from '../../capacity/measurement/measured-figures.ts';
+import { derived, type Figures } from '@mqlab/bench/capacity/estimate/figures.ts';
+import type { CapacityInputs } from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { MEASURE_PLANS } from '@mqlab/bench/capacity/measurement/measure-plans.ts';
+import { figuresOf } from '@mqlab/bench/capacity/measurement/measured-figures.ts';
 import { usedClient } from '../../kit/drivers/versions.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, Lab, LabFigures } from '../../kit/lab.ts';
@@ -71,7 +71,7 @@ async function loadTest(context: FigureContext, inputs: CapacityInputs): Promise
   const { bootstrap, commandConfig, topicPrefix, profile, progress } = context;
   // Fails early if the cluster cannot be reached. The load itself bypasses the target's proxy.
   await (await context.open('external')).close();
-  const { measureCapacity } = await import('../../capacity/measurement/measure.ts');
+  const { measureCapacity } = await import('@mqlab/bench/capacity/measurement/measure.ts');
   const taken = await measureCapacity({
     ...{ bootstrap, commandConfig, topicPrefix, progress },
     plan: MEASURE_PLANS[profile],

@@ -1,5 +1,5 @@
 /** The lab's parameters: the planner's workload, with the names and defaults of `mqlab capacity`. */
-import { type CapacityInputs, DAY_SECONDS, PLAN_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { type CapacityInputs, DAY_SECONDS, PLAN_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { COMPRESSIONS } from '@mqlab/bench/capacity/model/constants.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type LabParameters, type ParameterValues, withDefaults } from '../../kit/parameters/parameter.ts';

@@ -1,5 +1,5 @@
 /** Offers the plan's peak load to one real mqlab broker. The plan is for Apache Kafka, and does not use the result. */
-import { type Figures, measured } from '@mqlab/bench/capacity/figures.ts';
+import { type Figures, measured } from '@mqlab/bench/capacity/estimate/figures.ts';
 import { recordPayload } from '@mqlab/bench/common/workload/payload.ts';
 import { runLoad } from '@mqlab/bench/internal/load/run-load.ts';
 import { namedWorkload } from '@mqlab/bench/internal/load/workload.ts';

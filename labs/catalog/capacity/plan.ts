@@ -1,12 +1,12 @@
 /** The planner of `bench/capacity`, with a recorded load test as the fallback for a busy machine. */
-import type { Figures } from '@mqlab/bench/capacity/figures.ts';
-import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
-import { type Plan, planCapacity as plan } from '@mqlab/bench/capacity/plan.ts';
-import { RECORDED_FIGURES } from '../../capacity/measurement/recorded.ts';
+import type { Figures } from '@mqlab/bench/capacity/estimate/figures.ts';
+import type { CapacityInputs } from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { type Plan, planCapacity as plan } from '@mqlab/bench/capacity/estimate/plan.ts';
+import { RECORDED_FIGURES } from '@mqlab/bench/capacity/measurement/recorded.ts';
 
+export type { Plan, PlanSection } from '@mqlab/bench/capacity/estimate/plan.ts';
+export type { PlanLine } from '@mqlab/bench/capacity/estimate/plan-line.ts';
 export { HEAP_BYTES as KAFKA_HEAP_BYTES } from '@mqlab/bench/capacity/model/constraints.ts';
-export type { Plan, PlanSection } from '@mqlab/bench/capacity/plan.ts';
-export type { PlanLine } from '@mqlab/bench/capacity/plan-line.ts';
 
 export function planCapacity(
   inputs: CapacityInputs,

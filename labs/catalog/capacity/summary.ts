@@ -1,5 +1,5 @@
 /** The lesson: from messages to brokers on a whiteboard, and one comparison with a common rule of thumb. */
-import { sizeTag } from '@mqlab/bench/capacity/figures.ts';
+import { sizeTag } from '@mqlab/bench/capacity/estimate/figures.ts';
 import { MODEL_LIMITS } from '@mqlab/bench/capacity/model/warnings.ts';
 import { counted } from '@mqlab/reports/format.ts';
 import { all, type RunValues, type SummaryDraft } from '../../kit/summary.ts';

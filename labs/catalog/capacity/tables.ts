@@ -1,9 +1,9 @@
 /** The tables of the example's plan and of a load test. */
 
+import type { CapacityMeasured } from '@mqlab/bench/capacity/measurement/measure.ts';
 import type { LoadResult } from '@mqlab/bench/internal/load/run-load.ts';
 import { formatFigure } from '@mqlab/reports/format.ts';
 import type { Table, TableCell } from '@mqlab/reports/run-data.ts';
-import type { CapacityMeasured } from '../../capacity/measurement/measure.ts';
 import type { Plan } from './plan.ts';
 
 /** `mqlab capacity --explain` prints all lines. */

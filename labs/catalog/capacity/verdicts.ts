@@ -1,6 +1,6 @@
 /** The claims of the lab and their expected verdicts. C80 to C84 are about the example, C85 to C87 about the model. */
-import type { Figures } from '@mqlab/bench/capacity/figures.ts';
-import type { CapacityInputs } from '@mqlab/bench/capacity/inputs.ts';
+import type { Figures } from '@mqlab/bench/capacity/estimate/figures.ts';
+import type { CapacityInputs } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { type Case, errorOf, errorText, GOALS, meetsGoal } from '@mqlab/bench/capacity/validation/cases.ts';
 import type { ClaimVerdict } from '@mqlab/reports/run-data.ts';
 import type { MeasuredClaim } from '../../kit/measured-claim.ts';

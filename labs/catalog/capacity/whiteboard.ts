@@ -4,7 +4,7 @@
  * Invariant: each line is calculated from the rounded numbers that the reader sees, so a calculator gives the same
  * result. The lines are shown only if they arrive at the planner's results, with as few digits as that takes.
  */
-import { DAY_SECONDS } from '@mqlab/bench/capacity/inputs.ts';
+import { DAY_SECONDS } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { PARTITION_DISK_SHARE, roundUp, SEGMENT_SECONDS } from '@mqlab/bench/capacity/model/demand.ts';
 import { DEFAULT_POLICY } from '@mqlab/bench/capacity/model/question.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';

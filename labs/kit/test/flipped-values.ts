@@ -2,7 +2,7 @@
  * Test inputs for every measured claim. The values are invented or recorded. `passing` gives the expected verdict of
  * every claim of a lab, and each flip changes only what its claim measures.
  */
-import { EXAMPLE_INPUTS } from '@mqlab/bench/capacity/inputs.ts';
+import { EXAMPLE_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { RECORDED_VALIDATION } from '@mqlab/bench/capacity/validation/recorded.ts';
 import alternatives from '../../catalog/alternatives/recorded.json' with { type: 'json' };
 import wakeups from '../../catalog/blocking-queue/recorded.json' with { type: 'json' };

@@ -3,7 +3,9 @@
  *
  * The URL holds the fields that differ from their defaults (`#planner=ingress=1GB/s`), so a link shows the same plan.
  */
-import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/kafka/recorded.ts';
+
+import { topicOf } from '@mqlab/bench/capacity/input/topic-fields.ts';
+import { RECORDED_CONSTANTS } from '@mqlab/bench/capacity/measurement/kafka/recorded.ts';
 import { type Alternative, bottleneckOf, optimizeDesigns } from '@mqlab/bench/capacity/model/alternatives.ts';
 import { DEFAULT_INSTANCE, DEFAULT_PROVIDER } from '@mqlab/bench/capacity/model/catalog.ts';
 import { COMPRESSIONS } from '@mqlab/bench/capacity/model/constants.ts';
@@ -17,7 +19,6 @@ import { designViolations, type Violation, violationsOf } from '@mqlab/bench/cap
 import { machinesText } from '@mqlab/bench/capacity/providers/order.ts';
 import { PROVIDERS } from '@mqlab/bench/capacity/providers/providers.ts';
 import { withVolume } from '@mqlab/bench/capacity/providers/volume.ts';
-import { topicOf } from '@mqlab/bench/capacity/topic-fields.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { numberWithin, parseSize } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';

@@ -43,7 +43,7 @@ describe('in this repository', () => {
     (changed) => expect(selectedBy(changed)).toEqual(tests),
   );
 
-  test.each(['labs/catalog/poison/run.ts', 'labs/course/grade/ledger.ts', 'bench/capacity/plan.ts'])(
+  test.each(['labs/catalog/poison/run.ts', 'labs/course/grade/ledger.ts', 'bench/capacity/estimate/plan.ts'])(
     'a change to %s selects the quick level, but no client suite, sample service or exercise',
     (changed) => {
       const isQuick = (path: string) => kindOf(path)!.level === 'quick';

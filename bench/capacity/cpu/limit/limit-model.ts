@@ -4,7 +4,7 @@
  */
 
 import { P99_MS_DEFAULT } from '../../../engine/latency-goal.ts';
-import { RECORDED_CONSTANTS } from '../../kafka/recorded.ts';
+import { RECORDED_CONSTANTS } from '../../measurement/kafka/recorded.ts';
 import type { CpuCosts as BatchCosts } from '../../model/constants.ts';
 import type { Question, TopicLoad } from '../../model/question.ts';
 import usageCosts from '../usage/costs.json' with { type: 'json' };

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { RECORDED_CONSTANTS } from '../../kafka/recorded.ts';
+import { RECORDED_CONSTANTS } from '../../measurement/kafka/recorded.ts';
 import { usageOf } from '../../model/constraints.ts';
 import { demandOf } from '../../model/demand.ts';
 import { type Question, scaled, type TopicLoad } from '../../model/question.ts';

@@ -1,6 +1,7 @@
 /** Predicts the highest sustained load of a measured workload, as `--load-test` does. */
-import { RECORDED_CONSTANTS } from '../../kafka/recorded.ts';
+
 import { cpuBoundBroker, predictionOf, questionOfTest } from '../../load-test/result.ts';
+import { RECORDED_CONSTANTS } from '../../measurement/kafka/recorded.ts';
 import { CATALOG } from '../../model/catalog.ts';
 import { DEFAULT_POLICY } from '../../model/question.ts';
 import { type LimitWorkload, topicsOf } from './workloads.ts';

@@ -1,5 +1,5 @@
 /** Fits the CPU time per unit of work to measurements of Apache Kafka, and predicts others with it. */
-import { RECORDED_CONSTANTS } from '../../kafka/recorded.ts';
+import { RECORDED_CONSTANTS } from '../../measurement/kafka/recorded.ts';
 import type { TopicLoad } from '../../model/question.ts';
 import { leastSquares } from '../least-squares.ts';
 import type { Measurement } from './measure.ts';

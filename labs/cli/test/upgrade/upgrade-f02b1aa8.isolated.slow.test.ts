@@ -3,9 +3,9 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { savedTestOf } from '@mqlab/bench/capacity/input/calibration.ts';
+import { planOf } from '@mqlab/bench/capacity/test/command.ts';
 import { expect, test } from 'vitest';
-import { savedTestOf } from '../../../capacity/input/calibration.ts';
-import { planOf } from '../../../capacity/test/command.ts';
 import { checkService } from '../../../check/service/check-service.ts';
 import { directoryFor } from '../../../check/service/test/checks.ts';
 import { optionsOf } from '../../check-options.ts';
