@@ -1,6 +1,6 @@
 /**
  * The target of old deep imports whose modules moved to `@mqlab/labs`. It provides their data. The classes that
- * built the playground's DOM were internal, and the preact components in `labs/playground/page` replace them.
+ * built the playground's DOM were internal, and the preact components in `labs/study/playground/page` replace them.
  */
 import { vocabularyOf } from './language/vocabulary.ts';
 import { loadPlayground } from './page/playground-html.ts';

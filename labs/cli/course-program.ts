@@ -5,10 +5,10 @@ import { called } from '@mqlab/core/cli/kit/called.ts';
 import { scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
-import { COURSE_WORDS } from '../course/feedback/words.ts';
-import type { Launch } from '../course/host/program.ts';
-import { buildProgram } from '../course/toolchains.ts';
-import type { Course } from '../course/workspace.ts';
+import { COURSE_WORDS } from '../study/course/feedback/words.ts';
+import type { Launch } from '../study/course/host/program.ts';
+import { buildProgram } from '../study/course/toolchains.ts';
+import type { Course } from '../study/course/workspace.ts';
 
 /** Builds the program, unless its command is `given`. Call it within `withCleanup`, which deletes the build. */
 export async function launchOf(course: Course, given: readonly string[], timeout = '10'): Promise<Launch> {

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { fields, numbered, paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { loadStageText, STAGE_COUNT } from '@mqlab/reports/study/course.ts';
-import { COURSE_WORDS } from '../course/feedback/words.ts';
-import { nextHints } from '../course/hints/progress.ts';
-import { MAIN_FILES } from '../course/toolchains.ts';
+import { COURSE_WORDS } from '../study/course/feedback/words.ts';
+import { nextHints } from '../study/course/hints/progress.ts';
+import { MAIN_FILES } from '../study/course/toolchains.ts';
 import {
   COURSE_LANGUAGES,
   createCourse,
@@ -14,10 +14,10 @@ import {
   saveCourse,
   stageFile,
   writeSolution,
-} from '../course/workspace.ts';
-import { LANGUAGES } from '../exercises/catalog.ts';
-import type { Lang } from '../exercises/text.ts';
-import { WORDS } from '../exercises/words.ts';
+} from '../study/course/workspace.ts';
+import { LANGUAGES } from '../study/exercises/catalog.ts';
+import type { Lang } from '../study/exercises/text.ts';
+import { WORDS } from '../study/exercises/words.ts';
 import { courseCommandLine } from './course-program.ts';
 import { langOf, languageOf, print, printHints } from './learner-text.ts';
 

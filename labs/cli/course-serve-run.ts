@@ -7,10 +7,10 @@ import { note } from '@mqlab/core/cli/kit/output.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { visible } from '@mqlab/core/support/visible.ts';
-import { bannerOf } from '../course/serve/banner.ts';
-import { MESSAGES, ServeFailure } from '../course/serve/messages.ts';
-import { type ServeOptions, startServer } from '../course/serve/server.ts';
-import { openCourse } from '../course/workspace.ts';
+import { bannerOf } from '../study/course/serve/banner.ts';
+import { MESSAGES, ServeFailure } from '../study/course/serve/messages.ts';
+import { type ServeOptions, startServer } from '../study/course/serve/server.ts';
+import { openCourse } from '../study/course/workspace.ts';
 import { courseCommandLine, launchOf } from './course-program.ts';
 import { langOf } from './learner-text.ts';
 

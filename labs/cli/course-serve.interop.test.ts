@@ -3,9 +3,9 @@ import { skipped } from '@mqlab/core/test/foreign/harness.ts';
 import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
 import { kcatMissing } from '@mqlab/core/test/foreign/kcat.ts';
 import { describe, expect, test } from 'vitest';
-import { linesOf, readAsGroup, Session, tally, writeUnderKills } from '../course/serve/test/acceptance.ts';
-import { temporaryDirectory } from '../course/serve/test/fixture.ts';
-import { createCourse } from '../course/workspace.ts';
+import { linesOf, readAsGroup, Session, tally, writeUnderKills } from '../study/course/serve/test/acceptance.ts';
+import { temporaryDirectory } from '../study/course/serve/test/fixture.ts';
+import { createCourse } from '../study/course/workspace.ts';
 
 const MQLAB = [process.execPath, fileURLToPath(new URL('./main.ts', import.meta.url))];
 const java = kafkaClasspath();

@@ -3,7 +3,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { createCourse, openCourse, writeSolution } from '../course/workspace.ts';
+import { createCourse, openCourse, writeSolution } from '../study/course/workspace.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'mqlab-course-cli-'));
 afterAll(() => rmSync(top, { recursive: true, force: true }));

@@ -10,19 +10,19 @@ import { note, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
-import { EXERCISES, isOnRabbitmq, LANGUAGES } from '../exercises/catalog.ts';
-import { feedbackOf } from '../exercises/feedback.ts';
-import { grade } from '../exercises/grade.ts';
-import { progressText } from '../exercises/observation.ts';
-import { OBSERVATION_WORDS } from '../exercises/observation-words.ts';
-import { lastGrades } from '../exercises/progress.ts';
-import { PROJECTS } from '../exercises/projects.ts';
-import { RABBITMQ_WORDS } from '../exercises/rabbitmq-words.ts';
-import { isRedisInstalled } from '../exercises/redis/server.ts';
-import { SALE_WORDS } from '../exercises/sale/words.ts';
-import { type Lang, textOf } from '../exercises/text.ts';
-import { install, TOOLCHAINS } from '../exercises/toolchains.ts';
-import { WORDS } from '../exercises/words.ts';
+import { EXERCISES, isOnRabbitmq, LANGUAGES } from '../study/exercises/catalog.ts';
+import { feedbackOf } from '../study/exercises/feedback.ts';
+import { grade } from '../study/exercises/grade.ts';
+import { progressText } from '../study/exercises/observation.ts';
+import { OBSERVATION_WORDS } from '../study/exercises/observation-words.ts';
+import { lastGrades } from '../study/exercises/progress.ts';
+import { PROJECTS } from '../study/exercises/projects.ts';
+import { RABBITMQ_WORDS } from '../study/exercises/rabbitmq-words.ts';
+import { isRedisInstalled } from '../study/exercises/redis/server.ts';
+import { SALE_WORDS } from '../study/exercises/sale/words.ts';
+import { type Lang, textOf } from '../study/exercises/text.ts';
+import { install, TOOLCHAINS } from '../study/exercises/toolchains.ts';
+import { WORDS } from '../study/exercises/words.ts';
 import {
   createWorkspace,
   openWorkspace,
@@ -30,7 +30,7 @@ import {
   updateWorkspace,
   type Workspace,
   writeSolution,
-} from '../exercises/workspace.ts';
+} from '../study/exercises/workspace.ts';
 import { langOf, languageOf, print, printHints } from './learner-text.ts';
 
 export interface ExerciseFlags {

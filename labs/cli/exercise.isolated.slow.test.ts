@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { EXERCISES, LANGUAGES } from '../exercises/catalog.ts';
-import { type Grade, grade } from '../exercises/grade.ts';
-import { sourcesOf } from '../exercises/projects.ts';
-import { textOf } from '../exercises/text.ts';
+import { EXERCISES, LANGUAGES } from '../study/exercises/catalog.ts';
+import { type Grade, grade } from '../study/exercises/grade.ts';
+import { sourcesOf } from '../study/exercises/projects.ts';
+import { textOf } from '../study/exercises/text.ts';
 import * as run from './exercise-run.ts';
 
 // Debian's rabbitmq-server is found whatever the PATH is.
@@ -15,7 +15,7 @@ vi.mock('@mqlab/bench/internal/peers/rabbitmq/server.ts', async (original) => ({
   findRabbitmq: () => ({ isThere: false, why: '' }),
 }));
 
-vi.mock('../exercises/grade.ts', { spy: true });
+vi.mock('../study/exercises/grade.ts', { spy: true });
 
 const top = mkdtempSync(join(tmpdir(), 'mqlab-exercise-test-'));
 afterAll(() => rmSync(top, { recursive: true, force: true }));

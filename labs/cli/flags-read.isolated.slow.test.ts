@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { type CommandShape, type Flag, pathOf, shapeOf } from '@mqlab/core/cli/kit/flags.ts';
 import { everyCommand, quietProgram, runHere, runIn } from '@mqlab/core/cli/test/run-program.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { createCourse } from '../course/workspace.ts';
+import { createCourse } from '../study/course/workspace.ts';
 import { allCommands } from './all-commands.ts';
 
 /**

@@ -19,8 +19,8 @@ export async function replayPlayground(names: readonly string[], flags: RunFlags
       `The playground runs in the browser (${called('report serve')}). To replay a session: mqlab lab run ${PLAYGROUND} --replay TOKEN [--history FILE] [--json]`,
     );
   }
-  const { replaySession } = await import('../playground/replay.ts');
-  const { PlanError } = await import('../playground/plan.ts');
+  const { replaySession } = await import('../study/playground/replay.ts');
+  const { PlanError } = await import('../study/playground/plan.ts');
   const language = languageOf(flags);
   const writeHistory = historyWriter(flags);
   try {

@@ -3,9 +3,9 @@
 import { fields, paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { say } from '@mqlab/core/cli/kit/output.ts';
 import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
-import { LANGUAGES } from '../exercises/catalog.ts';
-import { LANGS, type Lang } from '../exercises/text.ts';
-import { WORDS } from '../exercises/words.ts';
+import { LANGUAGES } from '../study/exercises/catalog.ts';
+import { LANGS, type Lang } from '../study/exercises/text.ts';
+import { WORDS } from '../study/exercises/words.ts';
 
 export function langOf({ lang }: { readonly lang?: string }, fallback: Lang): Lang {
   if (LANGUAGES.some((each) => each === lang))

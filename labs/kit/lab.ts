@@ -5,7 +5,7 @@
  * comes from the plan or `context.seed`. A scenario ends with a heal and a final read (`finish-run.ts`).
  *
  * A lab is a directory `labs/catalog/NAME/`. Its `lab.ts` exports it as `lab`. Its report is generated from the run,
- * and the prose about its subject is in `labs/questions/`.
+ * and the prose about its subject is in `labs/study/questions/`.
  */
 
 import type { InputRecord } from '@mqlab/bench/common/records-file/input.ts';

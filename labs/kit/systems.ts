@@ -1,7 +1,7 @@
 /**
  * Attributes each result of a run to the system that produced it.
  *
- * A result is from mqlab's broker, unless a rule of its lab says otherwise. `labs/questions/systems.test.ts` rejects a
+ * A result is from mqlab's broker, unless a rule of its lab says otherwise. `labs/study/questions/systems.test.ts` rejects a
  * result that mentions another product and is attributed to mqlab alone.
  */
 import type { Figure, LabRunData, VerdictRow } from '@mqlab/reports/run-data.ts';

@@ -13,8 +13,8 @@ import { phrasesInSources, SHIPPED_PHRASES } from '../check/service/secrets/phra
 import { bundlePage } from '../console/bundle-page.ts';
 import { SHIPPED_SCRIPT } from '../console/page-files.ts';
 import { labNames } from '../kit/registry.ts';
-import { bundleEngine } from '../playground/engine/bundle.ts';
-import { SHIPPED } from '../playground/engine/engine.ts';
+import { bundleEngine } from '../study/playground/engine/bundle.ts';
+import { SHIPPED } from '../study/playground/engine/engine.ts';
 import { licencesOf } from './licences.ts';
 import { objectSpreadPlugin } from './older-node/object-spread.ts';
 import { OTHERS, placesPlugin } from './places.ts';
@@ -83,7 +83,7 @@ const programs: Record<string, string> = {
 for (const name of labNames()) programs[`labs/catalog/${name}/lab`] = join(TOP, 'labs/catalog', name, 'lab.ts');
 // CI grades the course's solutions with these.
 for (const name of ['grade/grader', 'sources', 'toolchains'])
-  programs[`labs/course/${name}`] = join(TOP, 'labs/course', `${name}.ts`);
+  programs[`labs/study/course/${name}`] = join(TOP, 'labs/study/course', `${name}.ts`);
 const tool = await rolldown({
   ...common,
   input: programs,

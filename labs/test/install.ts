@@ -10,9 +10,9 @@ import { pythonEnvironment } from '@mqlab/bench/common/toolchains/python.ts';
 import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
 import { CLIENTS } from '@mqlab/core/test/registry/clients.ts';
 import { buildPrograms, type Language } from '../check/harness/programs.ts';
-import { EXERCISES, type Language as ExerciseLanguage } from '../exercises/catalog.ts';
-import { dependenciesOf } from '../exercises/test/submit.ts';
 import { ARM64, runtimeOf, WINDOWS } from '../package/platforms/test/systems.ts';
+import { EXERCISES, type Language as ExerciseLanguage } from '../study/exercises/catalog.ts';
+import { dependenciesOf } from '../study/exercises/test/submit.ts';
 
 type Step = readonly [name: string, run: () => Promise<object | Missing>];
 

@@ -2,7 +2,7 @@
  * Parses a question's `story.md`: a failure and its fix, each written for one pinned replay.
  *
  * Every step names the events of the history that it describes. This package does not run anything, so
- * `labs/questions/stories.slow.test.ts` replays both runs and checks that those events occur.
+ * `labs/study/questions/stories.slow.test.ts` replays both runs and checks that those events occur.
  */
 import { tableRows } from '../content.ts';
 import type { Bilingual, Language } from '../language/languages.ts';

@@ -1,4 +1,4 @@
-/** Tests the parsing and validation of questions. `labs/questions/questions.test.ts` validates the real ones. */
+/** Tests the parsing and validation of questions. `labs/study/questions/questions.test.ts` validates the real ones. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin, Producer, realPorts } from '@mqlab/core/index.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
-import labRun from '@mqlab/labs/questions/recorded/capacity.json' with { type: 'json' };
+import labRun from '@mqlab/labs/study/questions/recorded/capacity.json' with { type: 'json' };
 import { expect, test } from 'vitest';
 import { entryOf, type Recording } from '../../common/measure/recording.ts';
 import { answerOf, jsonOf } from '../answer.ts';

@@ -10,7 +10,7 @@ const OPEN = {
     labs/kit/faults/ labs/kit/targets/life-ports.ts labs/kit/targets/external-proxies.ts`,
   "mqlab's own data": `
     bench/internal/load/null- bench/internal/micro/ core/broker/ core/cli/metrics/ core/local-cluster/free-ports.ts core/registry/
-    core/sim-replicas/ labs/catalog/ labs/exercises/support/ labs/kit/application/ reports/serve.ts`,
+    core/sim-replicas/ labs/catalog/ labs/study/exercises/support/ labs/kit/application/ reports/serve.ts`,
   'stubs, and relays whose clients log in themselves': `
     labs/check/service/isolation/ labs/check/service/rig/ labs/check/service/simulation/
     labs/check/service/brokers/rabbitmq/namespace/gateway.ts labs/check/defaults/`,

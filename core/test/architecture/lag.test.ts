@@ -7,7 +7,7 @@ const LAG = 'core/client/admin/lag.ts';
 /** The modules that may do their own arithmetic, by the start of their paths. */
 const ALLOWED = {
   'the admin client and the broker': 'core/client/ core/broker/ core/groups/ core/log/ core/protocol/',
-  'groups that mqlab has created': 'bench/engine/ labs/catalog/ labs/kit/drivers/ labs/playground/',
+  'groups that mqlab has created': 'bench/engine/ labs/catalog/ labs/kit/drivers/ labs/study/playground/',
   "another tool's output, which has no log start offset": 'bench/backlog/history/',
   'readers that compute no lag':
     'bench/capacity/input/live-cluster.ts core/cli/commands/groups.ts labs/kit/monitor/cluster-reader.ts',

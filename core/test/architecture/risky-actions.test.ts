@@ -48,7 +48,7 @@ const RULES: readonly Rule[] = [
       ),
     allowed: {
       'the mechanism': 'bench/common/cleanup/cluster-resources.ts',
-      'the broker and the client': 'core/broker/ core/client/ core/protocol/ labs/course/serve/',
+      'the broker and the client': 'core/broker/ core/client/ core/protocol/ labs/study/course/serve/',
       'a topic that the user spelled out': 'core/cli/commands/topics.ts labs/console/changes/plans.ts',
       "a lab's clients, which reach a user's cluster only through the namespace": 'labs/catalog/ labs/kit/drivers/',
       "the user's cluster goes to ClusterResources, and mqlab's own does not": `
@@ -56,7 +56,7 @@ const RULES: readonly Rule[] = [
       'a broker that mqlab has started': `
         bench/capacity/cpu/ bench/capacity/validation/ bench/internal/compare/ bench/internal/cores/ bench/internal/hot-path/ bench/internal/peers/
         bench/internal/scale/many-partitions.ts core/cli/broker/start-topics.ts
-        core/sim-cluster/ core/testing/start-topics.ts labs/exercises/backlog/solution/ labs/playground/`,
+        core/sim-cluster/ core/testing/start-topics.ts labs/study/exercises/backlog/solution/ labs/study/playground/`,
     },
     flagged: ['await admin.createTopics([topic]);', 'calls.atController(CreateTopics, body)', 'resources.keep();'],
     accepted: ['await resources.createTopics([topic]);', 'await this.resources.createTopics([topic]);'],

@@ -25,12 +25,12 @@ const ALLOWED = {
     bench/capacity/cpu/limit/record.ts bench/internal/micro/micro.ts bench/internal/scale/run-scale.ts core/cli/image-code.ts
     core/cli/kit/release.ts core/cli/mqlab.js core/cli/start-image.ts core/faults/control/routes.ts labs/check/defaults/
     labs/check/service/report/background.ts labs/cli/check-schema.ts labs/cli/record/ labs/console/page-files.ts
-    labs/course/sources.ts labs/course/workspace.ts labs/exercises/projects.ts labs/kit/drivers/versions.ts
+    labs/study/course/sources.ts labs/study/course/workspace.ts labs/study/exercises/projects.ts labs/kit/drivers/versions.ts
     labs/kit/engine/lab-data.ts labs/kit/engine/recorded-costs.ts labs/kit/mutations/ labs/kit/quoted-code.ts
-    labs/package/ labs/playground/engine/ reports/content.ts reports/page/ reports/story/ reports/study/
+    labs/package/ labs/study/playground/engine/ reports/content.ts reports/page/ reports/story/ reports/study/
     reports/write-sample.ts labs/check/service/secrets/phrasebook.ts core/addons/wasm-file.ts
     reports/charts/plot-cache.ts`,
-  "the learner's program": 'labs/course/stages/',
+  "the learner's program": 'labs/study/course/stages/',
 };
 
 const FILE_SYSTEM = /(?:import\s([^;'"]*?)\sfrom\s|\()['"](?:node:)?fs(?:\/promises)?['"]/g;

@@ -12,8 +12,8 @@ const ALLOWED = {
     core/ports/real/ core/registry/journal.ts core/cli/from-env/storage.ts core/cli/commands/broker.ts
     core/local-cluster/cluster-layout.ts core/local-cluster/cluster-security.ts`,
   "the state and the build output of a learner's project":
-    'labs/course/workspace.ts labs/exercises/workspace.ts labs/exercises/toolchains.ts',
-  "the learner's program": 'labs/course/stages/',
+    'labs/study/course/workspace.ts labs/study/exercises/workspace.ts labs/study/exercises/toolchains.ts',
+  "the learner's program": 'labs/study/course/stages/',
   'temporary directories': `
     bench/common/cleanup/journal.ts bench/capacity/validation/ bench/internal/compare/tools/ bench/internal/load/ bench/internal/micro/
     bench/internal/peers/ bench/internal/revision/ bench/internal/scale/
@@ -21,7 +21,7 @@ const ALLOWED = {
     labs/check/service/stores/sqlite/copy.ts labs/console/study.ts labs/kit/targets/`,
   "mqlab's caches": `
     bench/common/toolchains/ core/cli/image-code.ts core/cli/mqlab.js core/cli/start-image labs/check/service/stores/existing/own-entries.ts
-    labs/cli/check-cache.ts labs/cli/check-seal.ts labs/playground/engine/ reports/charts/plot-cache.ts`,
+    labs/cli/check-cache.ts labs/cli/check-seal.ts labs/study/playground/engine/ reports/charts/plot-cache.ts`,
   "the maintainers' scripts, which write into the checkout": `
     bench/capacity/cpu/ labs/check/defaults/ labs/cli/record/ labs/package/ reports/study/record.ts
     reports/write-sample.ts`,

@@ -5,7 +5,7 @@ import { type Anomaly, outcomesOf } from './outcomes.ts';
 const affected = (anomaly: Anomaly): string[] =>
   outcomesOf(ROWS).flatMap((each) => (each[anomaly] === 'yes' ? each.client : []));
 
-// If a new recording fails this test, update `labs/questions/27-client-defaults`.
+// If a new recording fails this test, update `labs/study/questions/27-client-defaults`.
 test('the recorded results agree with the study guide on which clients lose or duplicate messages with default settings', () => {
   const safe = { consumerLoses: 'no', producerLoses: 'no', producerDuplicates: 'no' };
   expect(outcomesOf(ROWS)).toContainEqual(expect.objectContaining({ client: 'Java', ...safe }));

@@ -12,7 +12,7 @@ import { MEASURED_CLAIMS } from './verdicts.ts';
 
 /** The study guide quotes this listener too. It is compiled and run with the guide's other Java code. */
 async function code(): Promise<Record<string, CodeExcerpt>> {
-  const path = 'labs/questions/04-consume-once/ConsumeOnce.java';
+  const path = 'labs/study/questions/04-consume-once/ConsumeOnce.java';
   const source = await readFile(new URL(`../../../${path}`, import.meta.url), 'utf8');
   return { listener: extractCode(source, path, 'after') };
 }

@@ -304,7 +304,7 @@ test('a duplicate does not hide a loss, and an unacknowledged message is not cou
 
 test('every measurement that the study guide quotes from this lab is produced even if only mqlab is installed', () => {
   const figures = figuresOf({ systems: [system(OWN)], absent: [] });
-  const text = readFileSync(new URL('../../questions/02-which-queue/text.en.md', import.meta.url), 'utf8');
+  const text = readFileSync(new URL('../../study/questions/02-which-queue/text.en.md', import.meta.url), 'utf8');
   const names = [...text.matchAll(/\{\{figure:which-queue\/([\w-]+)/g)].map(([, name]) => name);
   expect(names).not.toEqual([]);
   expect(Object.keys(figures)).toEqual(expect.arrayContaining(names));

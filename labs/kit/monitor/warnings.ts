@@ -37,7 +37,7 @@ export interface WarningSubject {
 export interface Warning {
   readonly kind: WarningKind;
   readonly isBad: boolean;
-  /** The id of a question in `labs/questions`. */
+  /** The id of a question in `labs/study/questions`. */
   readonly question: string;
   readonly count: number;
   /** At most `SUBJECTS_MAX` of the `count` resources, largest amount first. */

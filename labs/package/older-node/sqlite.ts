@@ -13,7 +13,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { packageFolder } from '@mqlab/bench/common/programs/package-folder.ts';
 import type * as Wasm from 'node-sqlite3-wasm';
-import { CompiledDatabase } from '../../playground/engine/compiled-sqlite.ts';
+import { CompiledDatabase } from '../../study/playground/engine/compiled-sqlite.ts';
 
 function runtimes(): typeof import('node:sqlite') | undefined {
   const { emitWarning } = process;

@@ -26,7 +26,7 @@ describe('in this repository', () => {
     ['a command that a helper starts', 'labs/check/service/run/learn.ts', 'corpus/corpus.alone'],
     ['a lab that is found by its name', 'labs/catalog/poison/run.ts', 'kit/labs.slow'],
     ['a source in another language', 'core/test/foreign/python/kafka_python_suite.py', 'proxied-kafka-python'],
-    ['data with a computed path', 'labs/course/stages/5/java/Log.java', 'test/languages.interop'],
+    ['data with a computed path', 'labs/study/course/stages/5/java/Log.java', 'test/languages.interop'],
     ['a manual whose examples it runs', 'labs/docs/check-recipes.md', 'test/recipes.interop'],
     ['the package that it builds', 'README.md', 'package/package.interop'],
     ['an unknown file beside a module that it uses', 'core/log/table.bin', 'foreign/kcat.interop'],
@@ -43,7 +43,7 @@ describe('in this repository', () => {
     (changed) => expect(selectedBy(changed)).toEqual(tests),
   );
 
-  test.each(['labs/catalog/poison/run.ts', 'labs/course/grade/ledger.ts', 'bench/capacity/estimate/plan.ts'])(
+  test.each(['labs/catalog/poison/run.ts', 'labs/study/course/grade/ledger.ts', 'bench/capacity/estimate/plan.ts'])(
     'a change to %s selects the quick level, but no client suite, sample service or exercise',
     (changed) => {
       const isQuick = (path: string) => kindOf(path)!.level === 'quick';

@@ -1,4 +1,4 @@
-// Compiles and runs the Java examples of the study guide (`labs/questions/*/*.java`). An example is one Java package.
+// Compiles and runs the Java examples of the study guide (`labs/study/questions/*/*.java`). An example is one Java package.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { questionsFolder } from '@mqlab/reports/study/load-questions.ts';

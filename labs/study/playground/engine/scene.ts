@@ -1,0 +1,159 @@
+/**
+ * Computes the scene after a story step: the cluster, the records that each process holds, and the stores. Everything
+ * in a scene comes from the history or from the observed nodes.
+ */
+
+import type { GroupSnapshot, Harm, ProcessState } from '@mqlab/reports/cluster-view/snapshot.ts';
+import type { CheckerName, Finding } from '../../../kit/checkers/finding.ts';
+import { type History, memberOf, type Operation } from '../../../kit/history/history.ts';
+import type { InFlight, SceneProcess, SceneStore, StoryScene } from '../snapshot.ts';
+import type { Cluster } from './cluster-timeline.ts';
+
+const HARMS: Partial<Readonly<Record<CheckerName, Harm>>> = {
+  'EFFECT-LOSS': 'unpaid',
+  CONSERVATION: 'unpaid',
+  'EFFECT-DUPLICATE': 'paid-twice',
+  DUPLICATE: 'stored-twice',
+  'LOST-WRITE': 'lost',
+  UNSEEN: 'lost',
+  'KEY-ORDER': 'overtaken',
+  'NONMONOTONIC-SEND': 'overtaken',
+  'INT-NONMONOTONIC-SEND': 'overtaken',
+};
+const ROWS_SHOWN = 24;
+
+interface Held extends InFlight {
+  readonly offset: number;
+  isWorked: boolean;
+  isCommitted: boolean;
+}
+
+class Person {
+  readonly isSender: boolean;
+  state: ProcessState = 'up';
+  hand: Held[] = [];
+
+  constructor(id: string, { operations }: History) {
+    const does = (type: string): boolean =>
+      operations.some(({ process, data }) => process === id && data.type === type);
+    this.isSender = does('send') && !does('poll');
+  }
+}
+
+/** Replays a history from its start. Scenes must be requested in increasing order. */
+export class SceneMaker {
+  readonly #history: History;
+  readonly #people: ReadonlyMap<string, Person>;
+  readonly #effects: { value: string; key: string | null }[] = [];
+  #ids: { value: string; key: null }[] = [];
+  readonly #committed = new Map<string, GroupSnapshot['offsets'][number]>();
+  #next = 0;
+
+  /** @param people The processes of the story. The records of a worker thread belong to its consumer. */
+  constructor(history: History, people: readonly string[]) {
+    this.#history = history;
+    this.#people = new Map(people.filter((id) => !/^node |\//.test(id)).map((id) => [id, new Person(id, history)]));
+  }
+
+  /** Returns the scene after the operation at `index`. Pass `finding` if the violation has happened by then. */
+  sceneAt(index: number, cluster: Cluster, finding: Finding | null): StoryScene {
+    for (; this.#next <= index; this.#next++) this.#follow(this.#history.operations[this.#next]!);
+    const people = [...this.#people].map(
+      ([id, { state, isSender, hand }]): SceneProcess => ({
+        id,
+        state,
+        isSender,
+        inHand: hand.map(({ value, key, since }) => ({ value, key, since })),
+      }),
+    );
+    const isThere = (has: (operation: Operation) => boolean): boolean => this.#history.operations.some(has);
+    const stores: SceneStore[] = [];
+    if (isThere(({ data }) => data.type === 'effect' || data.type === 'effects-read'))
+      stores.push({ kind: 'work', rows: this.#effects.slice(-ROWS_SHOWN) });
+    if (isThere(isIdWritten) || isThere(({ data }) => 'inRedis' in data))
+      stores.push({ kind: 'redis', rows: this.#ids.slice(-ROWS_SHOWN) });
+    const harm = finding === null ? undefined : HARMS[finding.name];
+    return {
+      ...cluster,
+      groups: isThere(({ data }) => data.type === 'commit')
+        ? [{ group: '', offsets: [...this.#committed.values()] }]
+        : [],
+      people,
+      stores,
+      harmed: harm === undefined ? {} : Object.fromEntries(finding!.values.map((value) => [value, [harm]])),
+    };
+  }
+
+  #follow(operation: Operation): void {
+    const { data, phase, process, time } = operation;
+    const person = this.#people.get(process) ?? this.#people.get(memberOf(process));
+    if (data.type === 'fault') return this.#applyFault(data.kind, data.detail);
+    // The application is running again, even if it had nothing left to do.
+    if (data.type === 'drained') for (const each of this.#people.values()) each.state = 'up';
+    if (data.type === 'crash') return person === undefined ? undefined : fall(person);
+    // Starting an operation proves that a process is running. A completion does not.
+    if (person !== undefined && phase !== 'info' && operation.invoked === undefined) person.state = 'up';
+    if (phase !== 'ok') return;
+    switch (data.type) {
+      case 'poll':
+        if (person !== undefined)
+          person.hand = data.records.map(({ value, key, offset }) => ({
+            ...{ value, key, offset, since: time },
+            isWorked: false,
+            isCommitted: false,
+          }));
+        return;
+      case 'effect':
+        this.#effects.push({ value: data.value, key: data.key });
+        putDown(person, (held) => held.value === data.value && (held.isWorked = true));
+        return;
+      case 'commit': {
+        const { topic, partition, offset } = data;
+        this.#committed.set(`${topic}-${partition}`, { topic, partition, committed: offset, lag: null });
+        putDown(person, (held) => {
+          if (held.offset >= offset) return;
+          held.isCommitted = true;
+          // A record that it never processes later was skipped or sent to the dead-letter queue.
+          held.isWorked ||= !this.#willWork(memberOf(process), held.value);
+        });
+        return;
+      }
+      case 'store':
+        if (isIdWritten(operation)) this.#ids.push({ value: data.value!, key: null });
+        if (data.inRedis !== undefined) this.#ids = data.inRedis.map((value) => ({ value, key: null }));
+        return;
+      default:
+    }
+  }
+
+  #willWork(member: string, value: string): boolean {
+    return this.#history.operations.some(
+      ({ index, process, data }) =>
+        index > this.#next && data.type === 'effect' && data.value === value && memberOf(process) === member,
+    );
+  }
+
+  #applyFault(kind: string, detail: string | undefined): void {
+    const person = detail === undefined ? undefined : this.#people.get(detail);
+    if (person === undefined) return;
+    if (kind === 'crash-app' || kind === 'stop-app') fall(person);
+    else if (kind === 'pause-app') person.state = 'paused';
+    else if (kind === 'cut-link') person.state = 'cut';
+  }
+}
+
+function fall(person: Person): void {
+  person.state = 'down';
+  person.hand = [];
+}
+
+/** Updates the held records, and removes those that are both processed and committed. */
+function putDown(person: Person | undefined, mark: (held: Held) => unknown): void {
+  if (person === undefined) return;
+  person.hand.forEach(mark);
+  person.hand = person.hand.filter((held) => !held.isWorked || !held.isCommitted);
+}
+
+function isIdWritten({ data }: Operation): boolean {
+  return data.type === 'store' && data.value !== undefined && /^SET id:/.test(data.text) && data.answer !== 'refused';
+}

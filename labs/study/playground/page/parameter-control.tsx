@@ -1,0 +1,77 @@
+/** A slider and a text field for a declared parameter. The field accepts what `--set` accepts. */
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { LanguageContext } from '@mqlab/reports/cluster-view/language-context.ts';
+import type { JSX } from 'preact';
+import { useContext, useState } from 'preact/hooks';
+import { type NumberParameter, textIn } from '../../../kit/parameters/parameter.ts';
+import { parseValue, valueText } from '../../../kit/parameters/values.ts';
+import { useExperimentWords } from './experiment-words.ts';
+
+const SHARES = Array.from({ length: 21 }, (_, step) => step / 20);
+/** The ranges span orders of magnitude, so the steps grow with the value. */
+const AMOUNTS = [
+  ...[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12, 16, 20, 24, 32, 48, 64, 100, 128, 200, 256, 500],
+  ...[1e3, 1e4, 1e5].flatMap((power) => [power, 2 * power, 5 * power]),
+];
+
+function stopsOf({ unit, min, max, default: usual = min }: NumberParameter): number[] {
+  const inner = (unit === 'share' ? SHARES : AMOUNTS).filter((stop) => stop > min && stop < max);
+  return [...new Set([min, usual, max, ...inner])].sort((a, b) => a - b);
+}
+
+interface Props {
+  readonly id: string;
+  readonly name: string;
+  readonly parameter: NumberParameter;
+  /** As after `--set NAME=`. Undefined if it is not set. */
+  readonly text?: string;
+  readonly onChange: (text: string | undefined) => void;
+}
+
+export function ParameterControl({ id, name, parameter, text, onChange }: Props): JSX.Element {
+  const words = useExperimentWords();
+  const language = useContext(LanguageContext);
+  const [draft, setDraft] = useState<{ readonly text: string; readonly isInvalid: boolean }>();
+  const print = (value: number): string => valueText(parameter, value);
+  const parse = (typed: string): number => Number(parseValue(name, parameter, typed));
+  const value = text === undefined ? parameter.default : parse(text);
+  const shown = value === undefined ? '' : print(value);
+  const stops = stopsOf(parameter);
+  const type = (typed: string): void => {
+    try {
+      onChange(typed.trim() === '' ? undefined : print(parse(typed)));
+      setDraft({ text: typed, isInvalid: false });
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      setDraft({ text: typed, isInvalid: true });
+    }
+  };
+  const { min, max, unit = 'count' } = parameter;
+  return (
+    <div class="parameter">
+      <label for={id}>{name}</label>
+      <input
+        type="range"
+        max={stops.length - 1}
+        value={stops.findIndex((stop) => stop >= (value ?? min))}
+        aria-label={name}
+        aria-valuetext={shown || words.unset}
+        aria-describedby={`${id}.about`}
+        onInput={({ currentTarget }) => onChange(print(stops[currentTarget.valueAsNumber]!))}
+      />
+      <input
+        id={id}
+        type="text"
+        autocomplete="off"
+        value={draft?.text ?? shown}
+        placeholder={shown || words.unset}
+        aria-invalid={draft?.isInvalid}
+        aria-describedby={`${id}.about`}
+        onInput={({ currentTarget }) => type(currentTarget.value)}
+        onBlur={() => setDraft(undefined)}
+      />
+      <small id={`${id}.about`}>{textIn(language, parameter.about)}</small>
+      {draft?.isInvalid && <small role="alert">{words.allowed(print(min), print(max), unit === 'count')}</small>}
+    </div>
+  );
+}
