@@ -12,7 +12,7 @@ const OPEN = {
     bench/internal/load/null- bench/internal/micro/ core/broker/ core/cli/metrics/ core/local-cluster/free-ports.ts core/registry/
     core/sim-replicas/ labs/catalog/ labs/study/exercises/support/ labs/kit/application/ reports/serve.ts`,
   'stubs, and relays whose clients log in themselves': `
-    labs/check/service/isolation/ labs/check/service/rig/ labs/check/service/simulation/
+    labs/check/service/isolation/ labs/check/service/rig/ labs/check/test/simulation/
     labs/check/service/brokers/rabbitmq/namespace/gateway.ts labs/check/defaults/`,
 };
 /** Servers that get their guard from another module, which must then use one. */

@@ -3,7 +3,7 @@ import { importsOf, isTest, sourceFiles, targetOf } from './source-files.ts';
 
 /** The modules of these directories (their subdirectories and files) have no import cycles, including type imports. */
 const DIRECTORIES = ['core/broker', 'core/cli', 'bench', 'reports', 'labs', 'labs/kit', 'labs/check/service'];
-const SIMULATED_RIG = 'labs/check/service/simulation/';
+const SIMULATED_RIG = 'labs/check/test/simulation/';
 
 type Arrows = ReadonlyMap<string, ReadonlySet<string>>;
 

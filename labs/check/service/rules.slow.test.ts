@@ -1,8 +1,8 @@
 // The rules, the lasting faults and the random plans, each on a simulated service whose bug needs it.
 import { expect, test } from 'vitest';
+import { checkBehaviors } from '../test/simulation/behaviors.ts';
 import { FAULT_KINDS } from './deprecated/fault.ts';
 import type { ServiceCheck } from './options.ts';
-import { checkBehaviors } from './simulation/test/behaviors.ts';
 
 test.for([
   ['http skip-4xx idempotent', { faults: 'server-error' }, 'lost', /^server-error@.*429/],

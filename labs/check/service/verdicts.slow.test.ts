@@ -1,11 +1,11 @@
 // Each kind of violation and its legal neighbor, on one small simulated service. `verdicts.interop.test.ts` has those
 // that need real processes or the real broker.
 import { expect, test } from 'vitest';
+import { checkBehaviors } from '../test/simulation/behaviors.ts';
 import type { ServiceCheck } from './options.ts';
 import { junitOf } from './report/junit.ts';
 import { reportFiles } from './report/report.ts';
 import { tokenOf } from './setup/token.ts';
-import { checkBehaviors } from './simulation/test/behaviors.ts';
 import { expectPass } from './test/verdicts.ts';
 
 test.for([

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { charge, consuming } from '../../test/simulation/parts.ts';
+import { simulate } from '../../test/simulation/simulate.ts';
+import { VirtualClock } from '../../test/simulation/virtual-clock.ts';
 import type { CheckProgress } from '../options.ts';
-import { simulate } from '../simulation/simulate.ts';
-import { charge, consuming } from '../simulation/test/parts.ts';
-import { VirtualClock } from '../simulation/virtual-clock.ts';
 
 const nameOf = (activity: CheckProgress['activity']) => activity?.type === 'injecting' && activity.fault;
 

@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { SHORT_WAITS } from '../../test/simulation/pairs.ts';
+import { charge, chargeAgain, consuming, type Handler } from '../../test/simulation/parts.ts';
+import { simulate } from '../../test/simulation/simulate.ts';
 import type { CheckProgress, ServiceCheck } from '../options.ts';
 import { HistoryCollector } from '../saved/collector.ts';
 import { judgeAgain } from '../saved/judge-again.ts';
-import { simulate } from '../simulation/simulate.ts';
-import { SHORT_WAITS } from '../simulation/test/pairs.ts';
-import { charge, chargeAgain, consuming, type Handler } from '../simulation/test/parts.ts';
 import { reportFiles } from './report.ts';
 import { summaryLines } from './summary.ts';
 import { inUserWords } from './user-words.ts';

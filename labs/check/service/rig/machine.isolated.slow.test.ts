@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { describe, expect, test } from 'vitest';
+import { simulatedMachine } from '../../test/simulation/machine.ts';
+import type { Program } from '../../test/simulation/process.ts';
+import { VirtualClock } from '../../test/simulation/virtual-clock.ts';
 import { eventsOf } from '../judge/history.ts';
 import type { Socket } from '../network.ts';
 import { settingsOf } from '../setup/settings.ts';
-import { simulatedMachine } from '../simulation/machine.ts';
-import type { Program } from '../simulation/process.ts';
-import { VirtualClock } from '../simulation/virtual-clock.ts';
 import type { Instance } from './instance.ts';
 import type { Machine } from './machine.ts';
 import { REAL_MACHINE } from './real/machine.ts';

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { Script, Service } from '../../test/simulation/script.ts';
+import { simulate } from '../../test/simulation/simulate.ts';
 import type { ServiceCheck } from '../options.ts';
 import type { ServiceResult } from '../result.ts';
-import type { Script, Service } from '../simulation/script.ts';
-import { simulate } from '../simulation/simulate.ts';
 import type { Choices } from './choices.ts';
 import { HistoryCollector } from './collector.ts';
 import { historyText, parseHistory, type SavedHistory, sealedText } from './format.ts';

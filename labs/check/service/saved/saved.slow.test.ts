@@ -1,12 +1,12 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { unsupportedIn } from '../../test/simulation/agreement.ts';
 import type { BatchWait } from '../judge/context.ts';
 import { type Event, eventsOf, type Read } from '../judge/history.ts';
 import { keyed } from '../judge/test/histories.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { violationLine } from '../report/wording.ts';
 import { masked } from '../secrets/data.ts';
-import { unsupportedIn } from '../simulation/test/agreement.ts';
 import { historyText, parseHistory, type SavedHistory } from './format.ts';
 import { judgeAgain } from './judge-again.ts';
 import { DIRECTORY, kept, resultOf } from './test/kept.ts';

@@ -1,5 +1,9 @@
 // `--jobs` and an interrupt, on the simulated rig.
 import { expect, test } from 'vitest';
+import { charge, chargeAgain, consuming, retry, subscribing } from '../../test/simulation/parts.ts';
+import type { Script } from '../../test/simulation/script.ts';
+import { openSimulatedRig, optionsFor, simulate } from '../../test/simulation/simulate.ts';
+import { VirtualClock } from '../../test/simulation/virtual-clock.ts';
 import { checkOnRigs } from '../check-on-rigs.ts';
 import type { CheckProgress, ServiceCheck } from '../options.ts';
 import type { ServiceResult } from '../result.ts';
@@ -8,10 +12,6 @@ import { HistoryCollector } from '../saved/collector.ts';
 import { judgeAgain } from '../saved/judge-again.ts';
 import { settingsOfJobs } from '../setup/jobs.ts';
 import { settingsOf } from '../setup/settings.ts';
-import type { Script } from '../simulation/script.ts';
-import { openSimulatedRig, optionsFor, simulate } from '../simulation/simulate.ts';
-import { charge, chargeAgain, consuming, retry, subscribing } from '../simulation/test/parts.ts';
-import { VirtualClock } from '../simulation/virtual-clock.ts';
 
 // A slow handler gets small backlogs, which are most of the CPU time of a simulated check.
 const slowly: typeof charge = (service, order) => charge(service, order).then(() => service.sleep(200));
