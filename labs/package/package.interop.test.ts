@@ -297,7 +297,11 @@ describe.each(nodes)('the installed package on %s', { concurrent: nodes.length =
 
 test("the package has every file of the course's stages, unchanged", async ({ skip }) => {
   if (problem !== null) skip(problem);
-  await expectRun('diff', ['-r', join(ROOT, 'labs/study/course/stages'), 'node_modules/mqlab/dist/labs/course/stages']);
+  await expectRun('diff', [
+    '-r',
+    join(ROOT, 'labs/study/course/stages'),
+    'node_modules/mqlab/dist/labs/study/course/stages',
+  ]);
 });
 
 test('the type declarations carry the TSDoc', ({ skip }) => {

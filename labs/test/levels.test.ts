@@ -17,7 +17,7 @@ import { kindOf, LEVELS, type Level } from './levels.ts';
 /** Third-party clients, and the modules that find or start other programs. */
 const INTEROP_MODULES = [
   /^(kafkajs|@platformatic\/kafka|playwright-core|ioredis|pg)$/,
-  /^bench\/toolchains\//,
+  /^bench\/common\/toolchains\//,
   /^core\/test\/foreign\/(java|kcat|python|apache-kafka)\.ts$/,
   /^labs\/kit\/test\/(postgres|redis|mariadb|mongo)-server\.ts$/,
   /^reports\/page\/chromium\.ts$/,

@@ -7,8 +7,8 @@
  * and the row's name then says so.
  */
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { pairedRatios, type Spread, spreadOf } from '@mqlab/core/support/statistics.ts';
 import { type Payload, randomTextPayload } from '../../common/workload/payload.ts';
@@ -84,10 +84,13 @@ export function ratiosOf(rounds: readonly { readonly here: Round; readonly there
   });
 }
 
-/** Returns the build's client driver. Early revisions have none. */
+/** Returns the build's client driver, wherever that revision keeps it. */
 function driverOf({ directory }: Build): URL | undefined {
-  const path = join(directory, 'bench/internal/peers/kafka-driver.ts');
-  return existsSync(path) ? pathToFileURL(path) : undefined;
+  const bench = join(directory, 'bench');
+  const path = readdirSync(bench, { recursive: true, encoding: 'utf8' }).find(
+    (each) => basename(each) === 'kafka-driver.ts',
+  );
+  return path === undefined ? undefined : pathToFileURL(join(bench, path));
 }
 
 interface Run {

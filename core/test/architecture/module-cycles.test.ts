@@ -2,8 +2,17 @@ import { expect, test } from 'vitest';
 import { importsOf, isTest, sourceFiles, targetOf } from './source-files.ts';
 
 /** The modules of these directories (their subdirectories and files) have no import cycles, including type imports. */
-const DIRECTORIES = ['core/broker', 'core/cli', 'bench', 'reports', 'labs', 'labs/kit', 'labs/check/service'];
-const SIMULATED_RIG = 'labs/check/test/simulation/';
+const DIRECTORIES = [
+  'core/broker',
+  'core/cli',
+  'bench',
+  'bench/common',
+  'reports',
+  'labs',
+  'labs/study',
+  'labs/kit',
+  'labs/check/service',
+];
 
 type Arrows = ReadonlyMap<string, ReadonlySet<string>>;
 
@@ -37,13 +46,6 @@ function cyclic(arrows: Arrows): string[] {
 
 test.each(DIRECTORIES)('the modules of %s have no import cycle', (directory) => {
   expect(cyclic(modulesOf(directory))).toEqual([]);
-});
-
-test('only tests import the simulated rig, so the installed package does not have it', () => {
-  const importers = sourceFiles()
-    .filter(({ path }) => !isTest(path) && !path.startsWith(SIMULATED_RIG))
-    .filter((file) => importsOf(file).some((each) => targetOf(file, each)?.startsWith(SIMULATED_RIG)));
-  expect(importers.map(({ path }) => path)).toEqual([]);
 });
 
 test('the module cycle detector reports the modules that are in a cycle or depend on one', () => {

@@ -7,6 +7,7 @@ import { isTest, sourceFiles } from './source-files.ts';
  */
 const ALLOWED = {
   'the writer, and the removal of its old charts': 'reports/generated-files.ts reports/build.ts',
+  "this process's peak memory in /proc": 'bench/common/measure/process-usage.ts',
   'a stream, such as /dev/stdout': 'labs/cli/output-file.ts',
   "a broker's data directory, whose files are Kafka's": `
     core/ports/real/ core/registry/journal.ts core/cli/from-env/storage.ts core/cli/commands/broker.ts
@@ -15,8 +16,9 @@ const ALLOWED = {
     'labs/study/course/workspace.ts labs/study/exercises/workspace.ts labs/study/exercises/toolchains.ts',
   "the learner's program": 'labs/study/course/stages/',
   'temporary directories': `
-    bench/common/cleanup/journal.ts bench/capacity/validation/ bench/internal/compare/tools/ bench/internal/load/ bench/internal/micro/
-    bench/internal/peers/ bench/internal/revision/ bench/internal/scale/
+    bench/common/cleanup/journal.ts bench/capacity/validation/ bench/internal/compare/tools/
+    bench/internal/load/ bench/internal/micro/ bench/internal/peers/ bench/internal/revision/ bench/internal/scale/
+    bench/common/broker-kill/node-command.ts
     core/cli/broker/ labs/catalog/ labs/check/harness/ labs/check/service/rig/real/machine.ts
     labs/check/service/stores/sqlite/copy.ts labs/console/study.ts labs/kit/targets/`,
   "mqlab's caches": `

@@ -24,8 +24,8 @@ const FAMILIES: Readonly<Record<string, Family>> = {
     home: /^brokers\/(kafka\/|rabbitmq\/|list\.ts)/,
     exceptions: [
       {
-        why: 'A released import, an example or a simulation is for one broker',
-        files: /^(deprecated|example|simulation)\//,
+        why: 'A released import, or an example is for one broker',
+        files: /^(deprecated|example)\//,
       },
       {
         why: 'The gate must know the address of every broker, whichever one a check uses',
@@ -62,7 +62,6 @@ const FAMILIES: Readonly<Record<string, Family>> = {
       },
       { why: 'A cause can have the name of a kind', files: /^frameworks\//, text: /causes: \[.*?\]/gs },
       { why: 'Saved facts and their labels can have the name of a kind', files: /^phrases\// },
-      { why: 'A simulation has the words of its protocol, and the bugs of each kind', files: /^simulation\// },
       {
         why: 'So can an action of a proxy, and a kind of finding',
         files: /^(brokers|rig|saved|report)\/|^(kinds|setup\/accept)\.ts/,
@@ -100,7 +99,6 @@ const FAMILIES: Readonly<Record<string, Family>> = {
       /postgres|pgsql|mysql|mariadb|mongo(?!ck)|(?<!a)redis|valkey|sqlite|elasticsearch|opensearch|minio|clickhouse|\b(5432|3306|6379|27017)\b/i,
     home: /^stores\/((postgresql|mysql|mongodb|redis|sqlite|elasticsearch|s3|clickhouse)\/|list\.ts)/,
     exceptions: [
-      { why: 'A simulation is of one store', files: /^simulation\// },
       { why: '`sqlite` is the name of a released option', files: /./, text: /(?<![\w/'])sqlite\b(?![/'])/g },
       { why: 'The lists of options have that name as a key', files: /^setup\/|^rig\/setup/, text: /(?<!== )'sqlite'/g },
       {

@@ -137,8 +137,8 @@ describe('the limits of the substitute', () => {
     expect(importers.map(({ path }) => path).sort()).toEqual([
       'labs/catalog/expiry/figures/cost.ts',
       'labs/check/service/stores/sqlite/reader.ts',
-      'labs/study/exercises/rows.ts',
       'labs/kit/stores/sqlite-file.ts',
+      'labs/study/exercises/rows.ts',
     ]);
   });
 });
