@@ -2,7 +2,7 @@
 
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { largest, sum } from '@mqlab/core/support/lists.ts';
-import { drainSeconds } from '../model/drain.ts';
+import { drainSeconds } from '../../common/drain-time.ts';
 import { type Note, noteOn, type Stall } from '../situation.ts';
 import { type Commits, commitsOf } from './commits.ts';
 import {

@@ -5,9 +5,9 @@
  */
 
 import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
+import { drainSeconds } from '../../common/drain-time.ts';
 import type { Cycle, Partition } from './backlog.ts';
 import { firstIdleSeconds, trafficUntil } from './cycle.ts';
-import { drainSeconds } from './drain.ts';
 
 /** The work that one partition gives a consumer. */
 export interface Load {

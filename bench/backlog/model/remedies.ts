@@ -1,9 +1,9 @@
 /** Predicts one remedy at one size: its time, its load on the downstream system, and what limits it. */
 
 import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
+import { drainSeconds } from '../../common/drain-time.ts';
 import type { Backlog, FrequentKey, Partition } from './backlog.ts';
 import { type Consumer, endingAt, lagOf, peakRateOf, secondsOf, slowestOf, throttled } from './consumer.ts';
-import { drainSeconds } from './drain.ts';
 import { consumersLayout, consumersMax, currentLayout, fanOutLayout, queuesLayout, skipLayout } from './layouts.ts';
 import { busyByShares, busyQueues, QUEUE_CAPACITY_DEFAULT, type Queues } from './queues.ts';
 

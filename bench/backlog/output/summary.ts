@@ -1,11 +1,11 @@
 /** Chooses the sentences about the remedies and the rehearsal. The terminal and the report lay them out. */
 
 import { largest } from '@mqlab/core/support/lists.ts';
+import { consumeRateFor } from '../../common/drain-time.ts';
 import type { Forecast } from '../forecast.ts';
 import { type Advice, type Remedy, threadsToKeepUp } from '../model/advice.ts';
 import { compactionRisks } from '../model/compaction.ts';
 import { type Consumer, lagOf, produceRateOf, slowestOf, utilizationOf } from '../model/consumer.ts';
-import { consumeRateFor } from '../model/drain.ts';
 import { keylessLagShare, usesTemporaryTopic } from '../model/remedies.ts';
 import { omissionsOf } from '../omissions.ts';
 import type { Rehearsal } from '../rehearsal/result.ts';

@@ -1,6 +1,6 @@
 /** The time to rebuild a broker and to drain a backlog. Both use all the bandwidth that the average load leaves. */
 
-import { busiestShare, drainSeconds } from '../../backlog/model/drain.ts';
+import { busiestShare, drainSeconds } from '../../common/drain-time.ts';
 import { backlogSecondsPerByte } from '../cpu/limit/limit-model.ts';
 import { cacheBytes, partitionsOf, sustainedCores, usableLink } from './constraints.ts';
 import { busyConsumersOf, type Demand, type TopicDemand } from './demand.ts';

@@ -4,7 +4,7 @@
  * A partition has one consumer, so it drains in lag / (consume rate − produce rate), and the slowest partition decides.
  * With a fast handler, the time that a consumer waits for its dispatcher counts too.
  */
-import { drainSeconds } from '@mqlab/bench/backlog/model/drain.ts';
+import { drainSeconds } from '@mqlab/bench/common/drain-time.ts';
 import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { type DrainLayout, fullestOf, isForwarded, loadsOf, type PartitionLoad } from './layouts.ts';
 import type { Workload } from './parameters.ts';

@@ -4,7 +4,7 @@
  * A committed offset advances in steps. The consume rate is therefore measured from one commit to another. Otherwise
  * records that are processed but not yet committed would make a steady consumer look erratic.
  */
-import { drainSeconds } from '@mqlab/bench/backlog/model/drain.ts';
+import { drainSeconds } from '@mqlab/bench/common/drain-time.ts';
 import { withoutSeek } from '@mqlab/core/client/admin/lag.ts';
 import { sum } from '@mqlab/core/support/lists.ts';
 import type { Series } from './history.ts';

@@ -1,6 +1,6 @@
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { afterEach, expect, test, vi } from 'vitest';
-import { connect, withWarnings } from '../../../common/prometheus/query.ts';
+import { connect, withWarnings } from './query.ts';
 
 const ADDRESS = 'http://127.0.0.1:9090';
 const EMPTY = { status: 'success', data: { result: [] } };

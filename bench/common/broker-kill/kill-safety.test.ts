@@ -7,8 +7,8 @@ import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { type SimTestCluster, withCluster } from '@mqlab/core/sim-cluster/test-cluster.ts';
 import { expect, test } from 'vitest';
-import { objectionTo, readReplication } from '../../../common/broker-kill/kill-safety.ts';
-import { manualAcls } from '../test/manual-acls.ts';
+import { manualAcls } from '../../capacity/load-test/test/manual-acls.ts';
+import { objectionTo, readReplication } from './kill-safety.ts';
 
 /** By API, the response that replaces the broker's. */
 type Responses = Readonly<Record<string, (response: never) => object>>;
