@@ -1,5 +1,6 @@
 /** Opens and judges a lab file, for the command and for the package's `runLabFile`. It does not load the catalog. */
-import { shellWord } from '@mqlab/bench/cleanup/shell-word.ts';
+
+import { nameInput, sharedInput } from '@mqlab/bench/common/records-file/input.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { thisRelease } from '@mqlab/bench/release.ts';
+import { thisRelease } from '@mqlab/bench/common/measure/release.ts';
 import { expect, test } from 'vitest';
 import { parseReplayToken, replayToken, tokenOfRun } from './replay-token.ts';
 import { runReplay } from './run-replay.ts';

@@ -3,6 +3,8 @@
  *
  * In the simulator, the history is identical to the original. Another history and other input records are errors.
  */
+
+import { InputError, nameInput } from '@mqlab/bench/common/records-file/input.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { VerdictRow } from '@mqlab/reports/run-data.ts';
@@ -11,7 +13,6 @@ import { clientTitle } from '../drivers/versions.ts';
 import { type Environment, withRecords } from '../environment.ts';
 import { historyText } from '../history/history-text.ts';
 import { valueTexts } from '../parameters/values.ts';
-import { InputError, nameInput } from '../records-file/input.ts';
 import { loadLab, scenarioOf } from '../registry.ts';
 import { storyOf } from '../story/story.ts';
 import { coverageOf, decide } from '../verdict.ts';

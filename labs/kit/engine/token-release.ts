@@ -5,8 +5,8 @@
  * Invariant: the token of another release replays only if the simulator gives the history hash that it contains. A run
  * on real processes has no hash, so it replays only in its own release.
  */
-import { thisRelease } from '@mqlab/bench/release.ts';
-import { UsageError } from '@mqlab/core/cli/kit/usage-error.ts';
+import { thisRelease } from '@mqlab/bench/common/measure/release.ts';
+import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { Replay } from './replay-token.ts';
 
