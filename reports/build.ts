@@ -46,8 +46,6 @@ export type RenderOptions = {
   readonly onProblem?: (problem: string) => void;
   /** The language of the files named `NAME.md`. The other language is in `NAME.LANGUAGE.md`. Defaults to `en`. */
   readonly language?: string;
-  /** Templates by lab name. They override the text in the run data. */
-  readonly templates?: Readonly<Record<string, string>>;
   readonly title?: string;
   /** Omits the page, the links to it and the run data, for files that are read on a code host. */
   readonly isMarkdownOnly?: boolean;
@@ -69,11 +67,11 @@ function primaryLanguage({ language = 'en' }: RenderOptions): Language {
   return isLanguage(language) ? language : 'en';
 }
 
-/** The text template of a lab, if it has one. */
+/** The text template in the run data of an earlier release. */
 function textOf(run: LabRunData, options: RenderOptions): LabText | undefined {
   const language = options.language ?? 'en';
   if (isRecorded(run)) return undefined;
-  const template = options.templates?.[run.lab] ?? run.text[language];
+  const template = run.text[language];
   if (template !== undefined) return { template, origin: `text.${language}.md of lab ${run.lab}` };
   if (options.questions !== undefined && run.text.en !== undefined)
     return { template: run.text.en, origin: `text.en.md of lab ${run.lab}` };
