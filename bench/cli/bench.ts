@@ -10,7 +10,6 @@ import { benchCompareCommand, benchInstallCommand } from './compare.ts';
 import { benchCoresCommand } from './cores.ts';
 import { benchGoalsCommand } from './goals.ts';
 import { benchGuardCommand } from './guard.ts';
-import { withJsonName } from './json-names.ts';
 import { benchProxyCommand } from './proxy.ts';
 import type { ReportWriter } from './report-writer.ts';
 import { benchDiffCommand, benchRunCommand } from './run.ts';
@@ -54,7 +53,7 @@ export function benchCommand(openReport: ReportWriter, more: readonly Command[])
       });
       progress.clear();
       for (const result of data.results) {
-        if (flags.json) console.log(JSON.stringify(withJsonName(result)));
+        if (flags.json) console.log(JSON.stringify(result));
         else {
           const figure = formatQuantity(result.median, result.unit);
           console.log(`${result.group.padEnd(14)} ${`${result.workload}, ${result.metric}`.padEnd(76)} ${figure}`);

@@ -6,7 +6,6 @@ import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import type { BenchResult } from '@mqlab/reports/run-data.ts';
 import { Command } from 'commander';
 import { warnIfBusy } from '../common/measure/conditions.ts';
-import { withJsonName } from './json-names.ts';
 import { repeatable } from './repeatable.ts';
 import type { ReportWriter } from './report-writer.ts';
 
@@ -93,7 +92,7 @@ async function compare(flags: CompareFlags, openReport: ReportWriter): Promise<v
     },
   });
   progress.clear();
-  if (flags.json) for (const result of data.results) console.log(jsonLine(withJsonName(result)));
+  if (flags.json) for (const result of data.results) console.log(jsonLine(result));
   else await print(data.results);
   for (const limit of [...data.limits.slice(2), ...cautions]) process.stderr.write(`${limit}\n`);
   await write(data);

@@ -6,7 +6,6 @@ import { REPORTS_OUT } from '@mqlab/reports/output-directory.ts';
 import { Command } from 'commander';
 import { warnIfBusy } from '../common/measure/conditions.ts';
 import { commitOf } from './against.ts';
-import { jsonName } from './json-names.ts';
 import { repeatable } from './repeatable.ts';
 import type { ReportWriter } from './report-writer.ts';
 
@@ -76,7 +75,7 @@ async function goals(flags: GoalsFlags, openReport: ReportWriter): Promise<void>
       const { what, workload, goal: demand } = formatGoal(line);
       const { unit, value, ratios, reached, outcome, ratio, interval, timesFloor, against } = line;
       const fields = { workload, demand, unit, value, ratios, reached, outcome, ratio, interval, timesFloor, against };
-      console.log(JSON.stringify({ goal: jsonName(what), ...fields }));
+      console.log(JSON.stringify({ goal: what, ...fields }));
     }
   else {
     const shown = lines.filter(({ outcome }) => outcome !== 'not measured' || flags.part.length === 0);

@@ -4,7 +4,6 @@ import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
 import { Command } from 'commander';
 import { warnIfBusy } from '../common/measure/conditions.ts';
 import { commitOf } from './against.ts';
-import { jsonName } from './json-names.ts';
 
 /**
  * The flags of `mqlab bench guard`. Exit codes: 0 measured, 1 a ratio is below `--fail-below`, 2 usage error, 3 the
@@ -58,8 +57,7 @@ async function guard(flags: GuardFlags): Promise<void> {
         `This checkout compared with ${flags.against} (${commit.slice(0, 10)}), rounds: ${pairs}. Above 1 is better.`,
       );
     for (const { what, ratio } of ratios) {
-      if (flags.json)
-        console.log(JSON.stringify({ what: jsonName(what), against: commit, ...ratio, pairs: ratio.samples }));
+      if (flags.json) console.log(JSON.stringify({ what, against: commit, ...ratio, pairs: ratio.samples }));
       else console.log(`${what.padEnd(50)} ${times(ratio.median)}  (${times(ratio.min)} to ${times(ratio.max)})`);
     }
     const below = failBelow === null ? [] : ratios.filter(({ ratio }) => ratio.median < failBelow);

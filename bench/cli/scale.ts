@@ -7,7 +7,6 @@ import { Command } from 'commander';
 import { checkedTopicPrefix, TOPIC_PREFIX_HELP } from '../common/cleanup/topic-prefix.ts';
 import { withCleanup } from '../common/cleanup/with-cleanup.ts';
 import { warnIfBusy } from '../common/measure/conditions.ts';
-import { withJsonName } from './json-names.ts';
 import type { ReportWriter } from './report-writer.ts';
 
 const PARTS = ['starts', 'throughput', 'connections'] as const;
@@ -65,7 +64,7 @@ async function run(flags: ScaleFlags, openReport: ReportWriter): Promise<void> {
   });
   progress.clear();
   for (const result of data.results) {
-    if (flags.json) console.log(JSON.stringify(withJsonName(result)));
+    if (flags.json) console.log(JSON.stringify(result));
     else {
       const spread = `${formatQuantity(result.min, result.unit)} … ${formatQuantity(result.max, result.unit)}`;
       const figure = `${formatQuantity(result.median, result.unit)} (${spread})`;

@@ -140,7 +140,7 @@ async function run(
     if (isStopping) process.exit(1);
     isStopping = true;
     const { bytesReceived, bytesSentFromMemory, bytesSentBySendfile, bytesSentByCopy } = ports.network.metrics;
-    // The benchmarks parse this line, also from older releases.
+    // The benchmarks parse this line.
     log(
       `${signal}: shutting down; received ${bytesReceived} bytes, sent ${bytesSentFromMemory} from memory, ${bytesSentBySendfile} by sendfile, ${bytesSentByCopy} by copying from disk`,
     );

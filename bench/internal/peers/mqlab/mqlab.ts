@@ -15,8 +15,8 @@ import { brokerCommand, MQLAB_LAUNCHER } from './server-process.ts';
 const START_MS_MAX = 60_000;
 /** A clean shutdown flushes every partition, and there can be thousands. */
 const STOP_MS_MAX = 60_000;
-/** The broker logs this at shutdown. The second form is that of release 3dd8182. */
-const TRANSFER = /from memory, (\d+) by sendfile, (\d+) (?:by copying from disk|of files by copy)/;
+/** The broker logs this at shutdown. */
+const TRANSFER = /from memory, (\d+) by sendfile, (\d+) by copying from disk/;
 
 export interface MqlabOptions {
   readonly name: string;
