@@ -51,7 +51,7 @@ export type RenderOptions = {
   readonly isMarkdownOnly?: boolean;
   /** The checkout, relative to the reports and with a final slash. Lessons then link to its source files. */
   readonly checkout?: string;
-  /** The engine pack from `enginePack()` in `@mqlab/labs`. Without it, the page has no playground. */
+  /** The engine pack from `enginePack()` in `labs/`. Without it, the page has no playground. */
   readonly engine?: Uint8Array | undefined;
 };
 

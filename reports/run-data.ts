@@ -222,9 +222,6 @@ const fixedRun = object({
   scenario: v.optional(text),
 });
 
-/** @deprecated Use `FixedRun`. */
-export type Cure = FixedRun;
-
 export type TableCell = TypeOf<typeof tableCell>;
 const tonedCell = object({ text: string, tone });
 /** Refers to a measurement by name. It is printed with its unit and range. */

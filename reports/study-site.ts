@@ -68,6 +68,3 @@ export function studyFiles(
 ): Map<string, string> {
   return guideFiles({ summaries: summariesOf(questions, runs, language), reference, runs, language, primary, hasPage });
 }
-
-/** @deprecated Use `summariesOf`. */
-export const spokenOf = summariesOf;

@@ -54,8 +54,8 @@ export type QuestionText = {
   readonly labLabels?: ReadonlyMap<string, string>;
 };
 
-/** The name of the `fix` section in earlier releases. It is still accepted. */
-export const OLD_FIX_NAME = 'cure';
+/** The name of the `fix` section in the lab texts that the run data of earlier releases contains. */
+const OLD_FIX_NAME = 'cure';
 
 export class TemplateError extends Error {
   readonly problems: readonly string[];
@@ -133,8 +133,6 @@ export function parseQuestionText(text: string, problems: string[]): QuestionTex
   const { titles, sections } = parseSections(text, questionParts, problems);
   if (titles.length === 0) problems.push('line 1: the title is missing; expected "# QUESTION"');
   for (const { number } of titles.slice(1)) problems.push(`line ${number}: a question can have only one title`);
-  // Callers of earlier releases look the section up by its old name.
-  if (sections.has('fix')) sections.set(OLD_FIX_NAME as PartName, sections.get('fix')!);
   return { title: titles[0]?.text ?? '', parts: sections };
 }
 

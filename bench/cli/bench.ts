@@ -42,7 +42,7 @@ export function benchCommand(openReport: ReportWriter, more: readonly Command[])
     .action(async (flags: { profile: string; out: string; json?: boolean }) => {
       const write = await openReport(flags.out, 'bench-micro');
       const { runMicro } = await import('../internal/micro/micro.ts');
-      const { formatQuantity } = await import('@mqlab/reports/index.ts');
+      const { formatQuantity } = await import('@mqlab/reports/format.ts');
       const progress = new Progress();
       const profile = oneOf('--profile', flags.profile, ['quick', 'full']);
       await warnIfBusy();

@@ -100,7 +100,7 @@ async function compare(flags: CompareFlags, openReport: ReportWriter): Promise<v
 }
 
 async function print(results: readonly BenchResult[]): Promise<void> {
-  const { formatQuantity } = await import('@mqlab/reports/index.ts');
+  const { formatQuantity } = await import('@mqlab/reports/format.ts');
   const headingOf = ({ group, workload }: BenchResult): string =>
     group.endsWith(workload) ? group : `${group} (${workload})`;
   for (const [heading, rows] of Map.groupBy(results, headingOf)) {

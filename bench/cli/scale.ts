@@ -43,7 +43,7 @@ export function benchScaleCommand(openReport: ReportWriter): Command {
 async function run(flags: ScaleFlags, openReport: ReportWriter): Promise<void> {
   const write = await openReport(flags.out, 'bench-scale');
   const { runScale } = await import('../internal/scale/run-scale.ts');
-  const { formatQuantity } = await import('@mqlab/reports/index.ts');
+  const { formatQuantity } = await import('@mqlab/reports/format.ts');
   if (flags.commandConfig !== undefined) useCommandConfig(flags.commandConfig);
   const parts = new Set<string>(flags.only?.split(',') ?? PARTS);
   for (const part of parts) {

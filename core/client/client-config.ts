@@ -345,6 +345,3 @@ export const CLIENT_SETTINGS = {
 export function clientTypesWithSetting(name: string): readonly ('producer' | 'consumer' | 'admin')[] {
   return (['producer', 'consumer', 'admin'] as const).filter((client) => Object.hasOwn(CLIENT_SETTINGS[client], name));
 }
-
-/** @deprecated Use clientTypesWithSetting. */
-export const clientsThatKnow = clientTypesWithSetting;

@@ -35,6 +35,3 @@ export function murmur2(bytes: Uint8Array): number {
 export function partitionForKey(key: Uint8Array, partitionCount: number): number {
   return (murmur2(key) & 0x7fff_ffff) % partitionCount;
 }
-
-/** @deprecated Use {@link partitionForKey}. */
-export const partitionOfKey = partitionForKey;

@@ -117,7 +117,3 @@ function keyOf({ resourceType, resourceName, patternType, principal, host, ...ru
     host,
   ]);
 }
-
-/** @deprecated Use `createAcls`. */
-/** @deprecated Use `deleteAcls`. */
-export { createAcls as createAccessRules, deleteAcls as deleteAccessRules };

@@ -91,6 +91,3 @@ export class Acls {
 function patternKey(resourceType: number, patternType: number, name: string): string {
   return `${resourceType}:${patternType}:${name}`;
 }
-
-/** @deprecated Use `Acls`. */
-export { Acls as AccessRules };

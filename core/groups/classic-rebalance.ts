@@ -299,6 +299,3 @@ export function tick(group: ClassicGroup, limits: RebalanceLimits, now: Now): Ef
   }
   return out;
 }
-
-/** @deprecated Use `joinResult`. */
-export { joinResult as joinAnswer };

@@ -129,6 +129,3 @@ export class GroupStore<G extends StorableGroup<R>, R> {
     this.arm(groupId);
   }
 }
-
-/** @deprecated Use `GroupStore`. */
-export { GroupStore as KeptGroups };

@@ -74,6 +74,3 @@ export const NO_STATE_KEEPER: ShareStateKeeper = {
 function unavailable({ topicId, partition }: SharePartitionName): StateResult {
   return { topicId, partition, errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null };
 }
-
-/** @deprecated Use `partitionResults`. */
-export { partitionResults as partitionAnswers };

@@ -8,6 +8,3 @@ export function findNode<Node extends { readonly id: number }>(nodes: readonly N
   if (found === undefined) throw new Error(`no node ${id}; nodes: ${nodes.map((node) => node.id).join(', ')}`);
   return found;
 }
-
-/** @deprecated Use findNode. */
-export const nodeMeant = findNode;

@@ -43,7 +43,3 @@ export function writeCleanShutdown(files: Files, logDir: string, { brokerEpoch, 
     JSON.stringify({ version: VERSION, brokerEpoch, ...known }),
   );
 }
-
-/** @deprecated Use `readCleanShutdown`. */
-/** @deprecated Use `writeCleanShutdown`. */
-export { readCleanShutdown as readCleanEnd, writeCleanShutdown as writeCleanEnd };

@@ -37,6 +37,3 @@ export class DirectoryFlushes {
     return flushing.running;
   }
 }
-
-/** @deprecated Use `DirectoryFlushes`. */
-export { DirectoryFlushes as FolderFlushes };

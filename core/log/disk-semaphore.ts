@@ -58,8 +58,3 @@ export interface DiskSemaphores {
 export const diskSemaphoresOf = perObject(
   (files: Files): DiskSemaphores => ({ smallFiles: new DiskSemaphore(files), logs: new DiskSemaphore(files) }),
 );
-
-/** @deprecated Use `DiskSemaphore`. */
-/** @deprecated Use `whenHandlesAvailable`. */
-/** @deprecated Use `diskSemaphoresOf`. */
-export { DiskSemaphore as Turns, diskSemaphoresOf as turnsAt, whenHandlesAvailable as roomFor };

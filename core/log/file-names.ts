@@ -94,20 +94,3 @@ export function parentOf(path: string): string {
   if (at < 0) return '.';
   return at === 0 ? '/' : path.slice(0, at);
 }
-
-/** @deprecated Use `partitionDirName`. */
-/** @deprecated Use `parsePartitionDirName`. */
-/** @deprecated Use `deletedDirName`. */
-/** @deprecated Use `strayDirName`. */
-/** @deprecated Use `isDeletedDirName`. */
-/** @deprecated Use `futureDirName`. */
-/** @deprecated Use `parseFutureDirName`. */
-export {
-  deletedDirName as deletedFolderName,
-  futureDirName as futureFolderName,
-  isDeletedDirName as isDeletedFolderName,
-  parseFutureDirName as parseFutureFolderName,
-  parsePartitionDirName as parseFolderName,
-  partitionDirName as folderName,
-  strayDirName as strayFolderName,
-};

@@ -167,6 +167,3 @@ export class FilesError extends Error {
 export function isPassing(error: unknown): boolean {
   return error instanceof FilesError && error.isPassing;
 }
-
-/** @deprecated Use ReleaseHandles. */
-export type GiveBack = ReleaseHandles;

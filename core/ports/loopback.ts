@@ -6,6 +6,3 @@ export const isLoopback = (host: string): boolean => host === 'localhost' || hos
 
 /** Whether a Host header is a loopback name. Other names that resolve to loopback (DNS rebinding) are not. */
 export const isLoopbackName = (host: string): boolean => OWN_NAMES.has(host.replace(/:\d+$/, '').toLowerCase());
-
-/** @deprecated Use isLoopbackName. */
-export const isOwnName = isLoopbackName;

@@ -89,6 +89,3 @@ function noteLeader(
   me.addresses?.leaderAt(leaderId, epoch, endpoints);
   return response;
 }
-
-/** @deprecated Use `sendPeerRequest`. */
-export { sendPeerRequest as askPeer };

@@ -1,4 +1,4 @@
-/** Keeps other web pages from using a local HTTP server. Callers also check Host, with `isOwnName`. */
+/** Keeps other web pages from using a local HTTP server. Callers also check Host, with `isLoopbackName`. */
 type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
 export interface CrossSiteOptions {

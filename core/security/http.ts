@@ -60,9 +60,6 @@ export async function fetchText(ports: HttpPorts, request: EndpointRequest): Pro
   throw status >= 500 || RETRIABLE_CLIENT_ERRORS.includes(status) ? new Error(message) : new SaslError(message);
 }
 
-/** @deprecated Use `fetchText`. */
-export const asked = fetchText;
-
 /** Why the URL cannot be used as an OAuth endpoint, or null. */
 export function endpointProblem(url: string): string | null {
   return /^(?:https?:\/\/|file:\/)/i.test(url) && URL.canParse(url) ? null : 'expected an http, https or file URL';

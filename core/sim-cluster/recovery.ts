@@ -55,6 +55,3 @@ function whatCopiesMiss(copies: Copies): string | null {
   }
   return null;
 }
-
-/** @deprecated Use recoveryProblem. */
-export const whatIsMissing = recoveryProblem;

@@ -133,8 +133,3 @@ export function withBroker(
 ): Promise<string> {
   return withCluster(1, settings, use, options);
 }
-
-export {
-  /** @deprecated Use SimTestCluster. */
-  SimTestCluster as TestCluster,
-};

@@ -1,6 +1,9 @@
-/** The client's public names and connection errors, against simulated brokers. */
+/** The client's results and connection errors, against simulated brokers. */
 import { describe, expect, test } from 'vitest';
-import { Admin, ClientError, Consumer, Producer, partitionForKey, partitionOfKey } from '../index.ts';
+import { Admin } from '../client/admin/admin.ts';
+import { ClientError } from '../client/client-error.ts';
+import { Consumer } from '../client/consumer/consumer.ts';
+import { Producer } from '../client/producer/producer.ts';
 import { withBroker, withCluster } from '../sim-cluster/test-cluster.ts';
 
 const server = { 'bootstrap.servers': 'broker:9092' };
@@ -29,7 +32,6 @@ describe('a client without credentials on a SASL listener', () => {
       consumer.assign([t0]);
       expect(await consumer.poll(3_000)).toEqual([]);
       expect(consumer.lastConnectionError?.message).toContain(hint);
-      expect(consumer.connectionProblem).toBe(consumer.lastConnectionError);
       await Promise.all([admin.close(), producer.close(), consumer.close()]);
     }));
 
@@ -77,35 +79,28 @@ test('Admin methods such as deleteRecords and electLeaders return plain results,
     await Promise.all([admin.close(), producer.close()]);
   }));
 
-describe('deprecated names', () => {
-  test('partitionOfKey is an alias of partitionForKey', () => expect(partitionOfKey).toBe(partitionForKey));
+test('subscription() returns the subscribed topics in order', () =>
+  withBroker({}, async ({ ports }) => {
+    const consumer = new Consumer(ports, { ...server, 'group.id': 'g' });
+    consumer.subscribe(['b', 'a']);
+    expect(consumer.subscription()).toEqual(['a', 'b']);
+    await consumer.close();
+  }));
 
-  test('subscriptionTopics returns the same as subscription', () =>
-    withBroker({}, async ({ ports }) => {
-      const consumer = new Consumer(ports, { ...server, 'group.id': 'g' });
-      consumer.subscribe(['b', 'a']);
-      expect(consumer.subscription()).toEqual(['a', 'b']);
-      expect(consumer.subscriptionTopics()).toEqual(['a', 'b']);
-      await consumer.close();
-    }));
+test('includeFencedBrokers lists fenced brokers, and waitForLeader makes listOffsetsEach wait for a leader', () =>
+  withCluster(3, {}, async (cluster) => {
+    const admin = new Admin(cluster.ports, { 'bootstrap.servers': cluster.bootstrap });
+    await admin.createTopics([{ name: 't', assignments: [[3]] }]);
+    cluster.kill(3);
+    await cluster.until(async () => (await admin.describeCluster()).brokers.length === 2);
+    await cluster.wait(1_000);
+    expect((await admin.describeCluster({ includeFencedBrokers: true })).brokers).toHaveLength(3);
 
-  test('includesFenced still lists fenced brokers, and waitsForLeader still makes listOffsetsEach wait for a leader', () =>
-    withCluster(3, {}, async (cluster) => {
-      const admin = new Admin(cluster.ports, { 'bootstrap.servers': cluster.bootstrap });
-      await admin.createTopics([{ name: 't', assignments: [[3]] }]);
-      cluster.kill(3);
-      await cluster.until(async () => (await admin.describeCluster()).brokers.length === 2);
-      await cluster.wait(1_000);
-      expect((await admin.describeCluster({ includesFenced: true })).brokers).toHaveLength(3);
-
-      const latest = [{ ...t0, at: 'latest' } as const];
-      expect((await admin.listOffsetsEach(latest)).get('t-0')).toBeInstanceOf(ClientError);
-      const waiting = [{ waitForLeader: true }, { waitsForLeader: true }].map((each) =>
-        admin.listOffsetsEach(latest, each),
-      );
-      await cluster.wait(1_000);
-      await cluster.start(3);
-      for (const ends of await Promise.all(waiting)) expect(ends.get('t-0')).toMatchObject({ offset: 0 });
-      await admin.close();
-    }));
-});
+    const latest = [{ ...t0, at: 'latest' } as const];
+    expect((await admin.listOffsetsEach(latest)).get('t-0')).toBeInstanceOf(ClientError);
+    const waiting = admin.listOffsetsEach(latest, { waitForLeader: true });
+    await cluster.wait(1_000);
+    await cluster.start(3);
+    expect((await waiting).get('t-0')).toMatchObject({ offset: 0 });
+    await admin.close();
+  }));

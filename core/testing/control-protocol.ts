@@ -38,6 +38,3 @@ export type Reply =
   | { readonly decide: number; readonly request: SeenRequest }
   /** The connection of a request that awaits this decision has closed. */
   | { readonly closed: number };
-
-/** @deprecated Use Reply. */
-export type Answer = Reply;

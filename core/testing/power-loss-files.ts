@@ -66,6 +66,3 @@ export class PowerLossFiles {
     return file;
   }
 }
-
-/** @deprecated Use PowerLossFiles. */
-export const LosingFiles = PowerLossFiles;

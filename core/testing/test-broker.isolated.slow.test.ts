@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { Consumer } from '../client/consumer/consumer.ts';
 import { Producer } from '../client/producer/producer.ts';
 import { stringDeserializer, stringSerializer } from '../client/producer/serializers.ts';
@@ -130,27 +130,6 @@ test('invalid test broker options are rejected by name', async () => {
   );
   await expect(startBroker({ settings: { 'num.partition': 3 } })).rejects.toThrow('num.partition');
   await expect(startCluster({ brokers: 0 })).rejects.toThrow('expected an integer from 1 to 9');
-});
-
-test('the deprecated folder, dropNextAnswer(), cut() and shutDown() still work as aliases', async () => {
-  await using cluster = await startCluster({ brokers: 1, topics: ['orders'] });
-  const broker = cluster.broker(1);
-  expect(broker.folder).toBe(broker.logDir);
-
-  const producer = producerTo(cluster.bootstrapServers);
-  await broker.dropNextAnswer();
-  await producer.send({ topic: 'orders', value: 'a' });
-  await producer.close();
-  expect(broker.answersDropped).toBe(1);
-
-  const isolate = vi.spyOn(broker, 'isolate').mockResolvedValue();
-  const partitionNetwork = vi.spyOn(cluster, 'partitionNetwork').mockResolvedValue();
-  await Promise.all([broker.cut(), cluster.cut(1, 2)]);
-  expect(isolate).toHaveBeenCalledOnce();
-  expect(partitionNetwork).toHaveBeenCalledExactlyOnceWith(1, 2);
-
-  await broker.shutDown();
-  expect(broker.isRunning).toBe(false);
 });
 
 test('a fault rule added with control.addRule() fails a Produce request, and GET /rules shows that it fired', async () => {

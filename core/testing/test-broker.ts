@@ -19,8 +19,6 @@ const APIS = [
 
 /** An API whose response {@link TestBroker.dropNextResponse} can drop. */
 export type DroppableApi = (typeof APIS)[number];
-/** @deprecated Use DroppableApi. */
-export type AnswerOf = DroppableApi;
 
 /** The identity, directories and settings of a broker, which stay the same across restarts. */
 export interface BrokerPlace {
@@ -166,30 +164,5 @@ export class TestBroker {
 
   async #act(action: BrokerAction): Promise<void> {
     await this.control.act(this.id, action);
-  }
-
-  /** @deprecated Use {@link TestBroker.dropNextResponse}. */
-  dropNextAnswer(api?: DroppableApi): Promise<void> {
-    return this.dropNextResponse(api);
-  }
-
-  /** @deprecated Use {@link TestBroker.droppedResponses}. */
-  get answersDropped(): number {
-    return this.droppedResponses;
-  }
-
-  /** @deprecated Use {@link TestBroker.shutdown}. */
-  shutDown(): Promise<void> {
-    return this.shutdown();
-  }
-
-  /** @deprecated Use {@link TestBroker.isolate}. */
-  cut(): Promise<void> {
-    return this.isolate();
-  }
-
-  /** @deprecated Use {@link TestBroker.logDir}. */
-  get folder(): string {
-    return this.logDir;
   }
 }

@@ -164,11 +164,6 @@ export class TestCluster implements AsyncDisposable {
     await this.control.cut(this.broker(a).id, this.broker(b).id);
   }
 
-  /** @deprecated Use {@link TestCluster.partitionNetwork}. */
-  cut(a: BrokerOrId, b: BrokerOrId): Promise<void> {
-    return this.partitionNetwork(a, b);
-  }
-
   /** Removes all network faults, resumes paused brokers and restarts stopped ones. */
   async heal(): Promise<void> {
     const running = this.brokers.filter(({ isRunning }) => isRunning);

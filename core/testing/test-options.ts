@@ -6,8 +6,6 @@ import type { NewTopic } from '../client/admin/admin.ts';
  * the broker's settings.
  */
 export type TopicSpec = string | NewTopic;
-/** @deprecated Use TopicSpec. */
-export type TopicWanted = TopicSpec;
 
 /** The options of `startBroker`. */
 export interface BrokerOptions {

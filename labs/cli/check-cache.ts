@@ -6,7 +6,7 @@
  * - A file has a secret only as a reference to an environment variable, or encrypted.
  */
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readJson } from '@mqlab/core/cli/kit/text-file.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
@@ -50,11 +50,6 @@ export function cacheOptions({ replay, ...given }: ServiceCheck): SavedOptions {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
   }
-}
-
-/** @deprecated Use `cacheOptions`. This keeps only the latest options for the tokens of `checkService`. */
-export function saveOptions(options: ServiceCheck): void {
-  copyFileSync(cacheOptions(options).path, pathOf(optionsHash(options)));
 }
 
 export function savedOptions(token: string): ServiceCheck | undefined {

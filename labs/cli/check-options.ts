@@ -14,7 +14,6 @@ import { savedOptions } from './check-cache.ts';
 import { existingConfig, fileOptions, keyOf, pairsIn } from './check-file.ts';
 import { withIsolationOfFiles, withIsolationOfToken } from './check-replay.ts';
 
-export { saveOptions } from './check-cache.ts';
 export { DEFAULT_CONFIG } from './check-file.ts';
 
 export type { Output };

@@ -37,7 +37,7 @@ export function reportCommand(): Command {
     .option('--lang <language>', 'Rebuild the page in this language first: en or zh')
     .action(async ({ out, port, lang }: { out: string; port: string; lang?: string }) => {
       const language = lang === undefined ? undefined : oneOf('--lang', lang, ['en', 'zh']);
-      const { serveReports } = await import('@mqlab/reports/index.ts');
+      const { serveReports } = await import('@mqlab/reports/serve.ts');
       // Without any lab run, the guide quotes the recorded results.
       if (language !== undefined || !existsSync(join(out, 'index.html'))) {
         console.error(language === 'zh' ? '正在生成学习指南……' : 'Building the study guide…');

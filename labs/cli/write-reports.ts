@@ -36,7 +36,8 @@ export const openReport: ReportWriter = async (out, report) => {
 
 /** Returns the paths written, relative to `out`. */
 export async function writeReports(out: string, { onProblem, ...options }: Options = {}): Promise<string[]> {
-  const { buildReports, loadQuestions } = await import('@mqlab/reports/index.ts');
+  const { buildReports } = await import('@mqlab/reports/build.ts');
+  const { loadQuestions } = await import('@mqlab/reports/study/load-questions.ts');
   const { enginePack } = await import('../study/playground/engine/engine.ts');
   const { withSavedPlots } = await import('@mqlab/reports/charts/plot-cache.ts');
   const build = {

@@ -9,8 +9,9 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
-import { loadQuestions, renderReports } from '@mqlab/reports/index.ts';
+import { renderReports } from '@mqlab/reports/build.ts';
 import { type ReportServer, serveReports } from '@mqlab/reports/serve.ts';
+import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 
 const PAGE = 'index.html';
 /** Present only in a page that includes the questions. */

@@ -5,7 +5,6 @@ import type { FigureVerdict } from './lab.ts';
 import { bareLoopCpuShare } from './machine-load.ts';
 import { excuseMachine, type MeasuredClaim, measurementOf } from './measured-claim.ts';
 import type { TargetKind } from './targets/target.ts';
-import type { Conclusion } from './verdict.ts';
 
 /** The default source text for measurements from the simulator. */
 export const VIRTUAL = 'one run in the simulator, in simulated time';
@@ -47,21 +46,4 @@ function rowVerdicts({ outcome }: Measurement, passed: RunVerdict): Pick<FigureV
     case 'skipped':
       return { expected: 'inconclusive', verdict: 'inconclusive' };
   }
-}
-
-/** @deprecated Use {@link judgeMeasured}. This function expects every claim not to be refuted. */
-export function figureVerdict(
-  { claim, verdict }: Pick<Conclusion, 'claim' | 'verdict'>,
-  target: TargetKind = 'sim',
-): FigureVerdict {
-  const found = verdict === 'refuted' ? 'violated' : verdict === 'inconclusive' ? verdict : 'measured';
-  return {
-    claim,
-    target,
-    client: clientTitle('mqlab'),
-    variant: 'after',
-    expected: 'measured',
-    verdict: found,
-    runs: 1,
-  };
 }

@@ -148,8 +148,6 @@ export interface LabFigures {
   readonly price?: readonly PriceRow[];
   /** The result of `judgeMeasured` for the lab's `measuredClaims`. */
   readonly verdicts?: readonly FigureVerdict[];
-  /** @deprecated The rows of `judgeMeasured` carry their own conclusion. */
-  readonly conclusions?: readonly Conclusion[];
   readonly limits?: readonly string[];
   /** Translations of sentences that are composed during the run, and so are not in the lab's dictionary. */
   readonly chinese?: Readonly<Record<string, string>>;
@@ -190,8 +188,6 @@ export interface Lab {
   readonly conclusions: readonly Conclusion[];
   /** The claims that `figures` judges. */
   readonly measuredClaims?: readonly MeasuredClaim<never>[];
-  /** @deprecated A report is generated from the run, and the prose belongs in a question. */
-  readonly text?: Readonly<Record<string, URL>>;
   /** In the quick profile, no plans beyond the minimum start after this time. Default: a share of the budget. */
   readonly quickSearchMs?: number;
   /** The lab waits for long timeouts on real processes, so it is scheduled first. */

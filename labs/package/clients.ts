@@ -1,26 +1,19 @@
-/** The clients of the package. They default to the ports of the current process, so applications pass only settings. */
+/** The clients of the package. They run on the ports of the current process, so applications pass only settings. */
+
+import { Admin as AdminOnPorts } from '@mqlab/core/client/admin/admin.ts';
+import type {
+  AdminConfigInput,
+  ConsumerConfigInput,
+  ProducerConfigInput,
+  ShareConsumerConfigInput,
+} from '@mqlab/core/client/client-config.ts';
+import { Consumer as ConsumerOnPorts, type ConsumerOptions } from '@mqlab/core/client/consumer/consumer.ts';
+import { Producer as ProducerOnPorts, type ProducerOptions } from '@mqlab/core/client/producer/producer.ts';
 import {
-  type AdminConfigInput,
-  Admin as AdminOnPorts,
-  type ClientPorts,
-  type ConsumerConfigInput,
-  Consumer as ConsumerOnPorts,
-  type ConsumerOptions,
-  type ProducerConfigInput,
-  Producer as ProducerOnPorts,
-  type ProducerOptions,
-  realPorts,
-  type ShareConsumerConfigInput,
   ShareConsumer as ShareConsumerOnPorts,
   type ShareConsumerOptions,
-} from '@mqlab/core';
-
-type Arguments<Config, Options> = readonly [ClientPorts, Config, Options?] | readonly [Config, Options?];
-
-function withPorts<Config, Options>(given: Arguments<Config, Options>): [ClientPorts, Config, Options?] {
-  const isPorts = 'clock' in (given[0] as object);
-  return (isPorts ? given : [realPorts(), ...given]) as [ClientPorts, Config, Options?];
-}
+} from '@mqlab/core/client/share/share-consumer.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 
 /** Reports an error that no call can return, as the Java client logs it. A repeated one is reported once. */
 function warn(what: string): (error: unknown) => void {
@@ -50,12 +43,8 @@ export class Producer<K = unknown, V = unknown> extends ProducerOnPorts<K, V> {
    * @param options Serializers, a partitioner and interceptors.
    * @throws ConfigError if a setting is unknown or invalid.
    */
-  constructor(config: ProducerConfigInput, options?: ProducerOptions<K, V>);
-  /** Runs the client on other ports, such as those of the simulator. */
-  constructor(ports: ClientPorts, config: ProducerConfigInput, options?: ProducerOptions<K, V>);
-  constructor(...given: Arguments<ProducerConfigInput, ProducerOptions<K, V>>) {
-    const [ports, config, options] = withPorts(given);
-    super(ports, config, { onCallbackError: warn('A delivery callback threw'), ...options });
+  constructor(config: ProducerConfigInput, options?: ProducerOptions<K, V>) {
+    super(realPorts(), config, { onCallbackError: warn('A delivery callback threw'), ...options });
   }
 }
 
@@ -78,12 +67,8 @@ export class Consumer<K = Buffer, V = Buffer> extends ConsumerOnPorts<K, V> {
    * @param options Deserializers, assignors and an auto commit error handler.
    * @throws ConfigError if a setting is unknown or invalid.
    */
-  constructor(config: ConsumerConfigInput, options?: ConsumerOptions<K, V>);
-  /** Runs the client on other ports, such as those of the simulator. */
-  constructor(ports: ClientPorts, config: ConsumerConfigInput, options?: ConsumerOptions<K, V>);
-  constructor(...given: Arguments<ConsumerConfigInput, ConsumerOptions<K, V>>) {
-    const [ports, config, options] = withPorts(given);
-    super(ports, config, { onCommitError: warn('An auto commit failed'), ...options });
+  constructor(config: ConsumerConfigInput, options?: ConsumerOptions<K, V>) {
+    super(realPorts(), config, { onCommitError: warn('An auto commit failed'), ...options });
   }
 }
 
@@ -107,11 +92,8 @@ export class ShareConsumer<K = Buffer, V = Buffer> extends ShareConsumerOnPorts<
    * @param options Deserializers and an acknowledgement callback.
    * @throws ConfigError if a setting is unknown or invalid.
    */
-  constructor(config: ShareConsumerConfigInput, options?: ShareConsumerOptions<K, V>);
-  /** Runs the client on other ports, such as those of the simulator. */
-  constructor(ports: ClientPorts, config: ShareConsumerConfigInput, options?: ShareConsumerOptions<K, V>);
-  constructor(...given: Arguments<ShareConsumerConfigInput, ShareConsumerOptions<K, V>>) {
-    super(...withPorts(given));
+  constructor(config: ShareConsumerConfigInput, options?: ShareConsumerOptions<K, V>) {
+    super(realPorts(), config, options);
   }
 }
 
@@ -132,11 +114,7 @@ export class Admin extends AdminOnPorts {
    * @param config Kafka client settings. `bootstrap.servers` is required.
    * @throws ConfigError if a setting is unknown or invalid.
    */
-  constructor(config: AdminConfigInput);
-  /** Runs the client on other ports, such as those of the simulator. */
-  constructor(ports: ClientPorts, config: AdminConfigInput);
-  constructor(...given: Arguments<AdminConfigInput, never>) {
-    const [ports, config] = withPorts(given);
-    super(ports, config);
+  constructor(config: AdminConfigInput) {
+    super(realPorts(), config);
   }
 }

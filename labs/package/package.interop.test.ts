@@ -314,17 +314,14 @@ test('the type declarations carry the TSDoc', ({ skip }) => {
     'core/client/admin/admin',
   ])
     for (const tag of ['@param', '@throws', '@example']) expect(types(path), path).toContain(tag);
-  expect(types('core/client/admin/admin')).toContain('@deprecated');
 });
 
 test('the package type-checks in strict TypeScript, and works with vitest', async ({ skip }) => {
   if (problem !== null) skip(problem);
-  const program = `import { Admin, Consumer, Producer, ShareConsumer, startBroker, startCluster, checkConsumer, stringSerializer } from 'mqlab';
-    import type { AnswerOf, PartResult, PartResults, TopicWanted } from 'mqlab';
-    export type Deprecated = [AnswerOf, PartResult<1>, PartResults<1>, TopicWanted];
+  const program = `import { Admin, Consumer, Producer, ShareConsumer, startBroker, startCluster, checkConsumer, jsonSerializer } from 'mqlab';
     new ShareConsumer({ 'bootstrap.servers': 'localhost:9092', 'group.id': 'workers' });
     const kafka = await startBroker({ topics: ['orders', { name: 'more', partitions: 3 }], settings: { 'num.partitions': 3 } });
-    const producer = new Producer({ 'bootstrap.servers': kafka.bootstrapServers }, { valueSerializer: stringSerializer });
+    const producer = new Producer({ 'bootstrap.servers': kafka.bootstrapServers }, { valueSerializer: jsonSerializer });
     const { offset }: { offset: number } = await producer.send({ topic: 'orders', value: 'order-1' });
     const consumer = new Consumer({ 'bootstrap.servers': kafka.bootstrapServers, 'group.id': 'payments' });
     for (const { value } of await consumer.poll(100)) value?.toString('utf8');

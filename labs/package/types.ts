@@ -15,10 +15,7 @@ export function writeTypes(face: string, top: string, made: string): void {
   const config = join(dirname(made), `tsconfig-${process.pid}.json`);
   // Resolved through node_modules, the workspaces would count as third-party packages and get no declarations.
   const paths = Object.fromEntries(
-    ['core', 'labs', 'bench', 'reports'].flatMap((name) => [
-      [`@mqlab/${name}`, [join(top, name, 'index.ts')]],
-      [`@mqlab/${name}/*`, [join(top, name, '*')]],
-    ]),
+    ['core', 'labs', 'bench', 'reports'].map((name) => [`@mqlab/${name}/*`, [join(top, name, '*')]]),
   );
   const output = { noEmit: false, emitDeclarationOnly: true, declaration: true, outDir: types, rootDir: top };
   // `npm run types` checks the sources. An internal member may refer to a bundled library, whose types users lack.
@@ -61,8 +58,8 @@ export function writeTypes(face: string, top: string, made: string): void {
 
 /** Workspace names do not resolve in the package, so use relative paths. */
 function relativeTo(from: string, target: string): string {
-  const own = /^@mqlab\/([^/]+)(?:\/(.+))?$/.exec(target);
+  const own = /^@mqlab\/(.+)$/.exec(target);
   if (own === null) return target;
-  const path = posix.relative(from, `${own[1]}/${own[2] ?? 'index.ts'}`);
+  const path = posix.relative(from, own[1]!);
   return path.startsWith('.') ? path : `./${path}`;
 }

@@ -346,6 +346,3 @@ const zh: typeof en = {
 
 export const wordsOf = defineWords({ en, zh });
 export type Words = ReturnType<typeof wordsOf>;
-
-/** @deprecated Use `anomalies`. */
-export const harms = ['lost', 'doubled', 'overtaken'] as const;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { firstSentence } from './inline-markdown.ts';
+import { openingOf } from './inline-markdown.ts';
 
 test.each([
   ['They can.\nA retry writes  a duplicate.', 'They can.'],
@@ -7,5 +7,5 @@ test.each([
   ['会。重试会写入重复消息。', '会。'],
   [' No full\nstop ', 'No full stop'],
 ])('the first sentence of %j is %j', (markdown, sentence) => {
-  expect(firstSentence(markdown)).toBe(sentence);
+  expect(openingOf(markdown, 0)).toBe(sentence);
 });

@@ -93,7 +93,4 @@ export function openingOf(markdown: string, wordsMin = OPENING_WORDS_MIN): strin
   return openings.find((opening) => countWords(opening) >= wordsMin) ?? line;
 }
 
-/** @deprecated Use `openingOf`. */
-export const firstSentence = (markdown: string): string => openingOf(markdown, 0);
-
 export { escapeXml };

@@ -118,9 +118,6 @@ export function frontDemoHtml(language: Language): string {
 </figure>`;
 }
 
-/** @deprecated Use `frontDemoHtml`. */
-export const playCard = frontDemoHtml;
-
 /** The container of the capacity planner's form, which `script/planner.js` renders. */
 export function plannerHtml(language: Language): string {
   return `<section class="view planner scripted" id="${anchor('planner', language)}" lang="${language}">

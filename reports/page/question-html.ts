@@ -87,9 +87,6 @@ function searchWords(question: Question): string {
     .join(', ');
 }
 
-/** @deprecated Use `fillPart`. */
-export const piecesOf = (_: Question, sources: Sources, name: PartName): Piece[] => fillPart(sources, name);
-
 function piecesHtml(pieces: readonly Piece[], sources: Sources): string {
   return pieces.map((piece) => pieceHtml(piece, sources)).join('\n');
 }

@@ -7,7 +7,6 @@
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import type { FixedRun, StoryStep, Witness } from '../run-data.ts';
-import type { QuestionText } from '../template.ts';
 import { type Phrases, phrasesOf } from './phrases.ts';
 
 /** Lanes for the external systems that processes call. */
@@ -237,9 +236,3 @@ function byRole(a: string, b: string): number {
   const role = (id: string): number => (id.startsWith('p') ? 0 : /^(node|broker)/.test(id) ? 2 : 1);
   return role(a) - role(b) || (a < b ? -1 : a > b ? 1 : 0);
 }
-
-/** @deprecated Use `castIn` with the question's story. */
-export const castOf = (text: QuestionText): Cast => text.cast ?? [];
-
-/** @deprecated Use `narrateStory`. */
-export const tellStory = narrateStory;

@@ -59,6 +59,3 @@ export function storyRunOf(story: WrittenStory, side: StorySide, text: QuestionT
     scripts,
   };
 }
-
-/** @deprecated Use `choicesOf`. */
-export const waysOf = choicesOf;

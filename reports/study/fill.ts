@@ -17,7 +17,7 @@ import {
 } from '../placeholders.ts';
 import type { ClaimVerdict, Figure, LabRunData } from '../run-data.ts';
 import { narrationOf, STORY_FILE, storySides } from '../story/written-story.ts';
-import { type Line, lintDigits, namesIn, type PartName, splitAtHeadings } from '../template.ts';
+import { type Line, type PartName, splitAtHeadings } from '../template.ts';
 import type { Question } from './load-questions.ts';
 import { isRecorded } from './recorded.ts';
 
@@ -130,6 +130,3 @@ export function verdictOf(run: LabRunData, claim: string): ClaimVerdict {
   entryOf(claimsOf(run), 'claim', claim);
   return run.verdicts.find((row) => row.claim === claim)?.claimVerdict ?? 'inconclusive';
 }
-
-// Earlier releases exported these from this module.
-export { lintDigits as typedDigits, namesIn };

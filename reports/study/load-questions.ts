@@ -12,7 +12,7 @@ import { QUESTIONS_DIRECTORY } from '../content.ts';
 import { type Language, languages, perLanguage } from '../language/languages.ts';
 import type { CodeExcerpt, LabRunData } from '../run-data.ts';
 import { castIn, parseStory, STORY_FILE, type WrittenStory } from '../story/written-story.ts';
-import { namesIn, OLD_FIX_NAME, type PartName, parseQuestionText, type QuestionText } from '../template.ts';
+import { namesIn, type PartName, parseQuestionText, type QuestionText } from '../template.ts';
 import { labLabels } from './labels.ts';
 import { loadRecorded } from './recorded.ts';
 
@@ -69,9 +69,6 @@ type Entry = Pick<Question, 'name' | 'group' | 'hasCourse'> & {
   readonly without?: readonly PartName[];
 };
 
-/** @deprecated Use `QUESTIONS_DIRECTORY`. */
-export const questionsFolder = QUESTIONS_DIRECTORY;
-
 export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Questions {
   const entries = JSON.parse(readFileSync(join(directory, 'contents.json'), 'utf8')) as readonly Entry[];
   const unlisted = readdirSync(directory, { withFileTypes: true })
@@ -87,14 +84,13 @@ export function loadQuestions(directory: string = QUESTIONS_DIRECTORY): Question
       gaps.push(`${name}: ${missing.map((language) => `text.${language}.md`).join(', ')}`);
       continue;
     }
-    const isFix = (part: string): boolean => part === 'fix' || part === OLD_FIX_NAME;
     const story = readStory(directory, name);
     const exercises = [exercise].flat();
     written.push({
       name,
       id: name.replace(/^\d+-/, ''),
       group,
-      without: without.flatMap((part) => (isFix(part) ? ['fix', OLD_FIX_NAME as PartName] : [part])),
+      without,
       texts: perLanguage((language) => ({
         ...readText(directory, name, language),
         cast: story && castIn(story, language),

@@ -113,9 +113,6 @@ export function questionMarkdown(
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
-// Earlier releases exported this from this module.
-export { labsOf };
-
 /** Counts the words that are visible before the reader expands anything. */
 export function visibleWords(question: Question, sources: Sources): number {
   const visible = questionMarkdown(question, sources)

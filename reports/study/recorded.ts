@@ -73,6 +73,3 @@ export function quotedRun(local: LabRunData, recording: LabRunData | undefined):
   ];
   return { ...local, claims, verdicts, figures, charts, tables, notMeasured, recording };
 }
-
-/** @deprecated Use `RECORDED_DIRECTORY`. */
-export const recordedFolder = RECORDED_DIRECTORY;

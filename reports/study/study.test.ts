@@ -171,16 +171,6 @@ test('validation reports a chart or follow-up that is in the English text of a q
   expect(problems).toContain('01-order/text.zh.md: 4 follow-ups; 01-order/text.en.md has 5');
 });
 
-test('a question’s "## fix" section is also accepted and returned under its deprecated name', () => {
-  const old = question((text) => text.replace('## fix', '## cure'));
-  expect(inEnglish(questionProblems(old, runs))).toBe('');
-  for (const { texts } of [old, question()]) {
-    const parts: ReadonlyMap<string, { lines: unknown }> = texts.en.parts;
-    for (const name of ['fix', 'cure'])
-      expect(JSON.stringify(parts.get(name)?.lines)).toContain('A queue for each key');
-  }
-});
-
 test('a question quotes a claim and its verdict from the lab run, and drops an explanation written for another verdict', () => {
   const claimsOf = (each: Question) => commonClaimsOf({ language: 'en', question: each, runs, questions: [each] });
   const quote = `“${orderingRun.claims.find(({ id }) => id === 'C74')!.text}”`;

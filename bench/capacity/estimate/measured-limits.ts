@@ -4,7 +4,7 @@
  */
 
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en, inEnglish } from '@mqlab/reports/language/bilingual.ts';
+import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { RECORDED_CONSTANTS } from '../measurement/kafka/recorded.ts';
 import { COMPRESSIONS, type Constant, type Constants } from '../model/constants.ts';
 import { type Figures, isDisturbed } from './figures.ts';
@@ -134,7 +134,3 @@ export function disturbanceNotes(figures: Readonly<Figures>, usesFallback: boole
   }
   return found;
 }
-
-/** @deprecated Use `disturbanceNotes`, which has both languages. */
-export const disturbancesOf = (figures: Readonly<Figures>, usesFallback: boolean): string[] =>
-  disturbanceNotes(figures, usesFallback).map(inEnglish);

@@ -4,7 +4,7 @@ import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
 import { isZero, latencyMs, parseRate } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type CapacityInputs, PLAN_INPUTS } from '../estimate/inputs.ts';
-import type { Policy, TopicLoad } from '../model/question.ts';
+import type { Policy } from '../model/question.ts';
 import type { ConstantsFlags } from './constants.ts';
 import type { HardwareFlags } from './hardware.ts';
 import {
@@ -17,7 +17,6 @@ import {
   parsed,
 } from './inputs.ts';
 import type { TopicTexts } from './topic-fields.ts';
-import { readWorkload } from './workload/workload.ts';
 
 export { type ChosenHardware, hardwareOf } from './hardware.ts';
 export { hasRate, topicOf } from './topic-fields.ts';
@@ -39,11 +38,6 @@ export type QuestionFlags = CapacityFlags &
 
 export function inputsOf(flags: CapacityFlags): CapacityInputs {
   return { ...PLAN_INPUTS, ...parseCapacityFlags(flags).inputs };
-}
-
-/** @deprecated Use `readWorkload`, which also says what it left out. */
-export function workloadOf(file: string, flags: TopicTexts): TopicLoad[] {
-  return readWorkload(file, flags).topics;
 }
 
 /** A number without a unit is in milliseconds, as in Kafka's settings. */

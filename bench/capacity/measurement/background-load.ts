@@ -20,6 +20,3 @@ export function watchBackgroundLoad(): (pids: readonly (number | undefined)[]) =
     return Math.max(0, busySeconds() - busyBefore - ours) / ((performance.now() - began) / 1000);
   };
 }
-
-/** @deprecated Use watchBackgroundLoad. */
-export const watchOthers = watchBackgroundLoad;

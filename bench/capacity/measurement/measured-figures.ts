@@ -11,9 +11,6 @@ import { medianFigure } from '../../common/measure/median-figure.ts';
 import { type Figures, measured, sizeTag } from '../estimate/figures.ts';
 import type { CapacityMeasured, SizeMeasured } from './measure.ts';
 
-/** @deprecated Import these from `@mqlab/bench/capacity/estimate/figures.ts`. */
-export { borrowed, derived, type Figures, given, measured, sizeTag } from '../estimate/figures.ts';
-
 /** The measurements behind a plan, and where and when they were taken. */
 export interface MeasuredBy {
   readonly figures: Readonly<Figures>;

@@ -1,7 +1,7 @@
 /** What a reader of a plan must know before relying on it. */
 
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
-import { type Bilingual, en, inEnglish, joined } from '@mqlab/reports/language/bilingual.ts';
+import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import { ORDERS } from '../../common/workload/orders.ts';
 import { cpuScaleOf, LIMIT_COSTS } from '../cpu/limit/limit-model.ts';
 import { DAY_SECONDS } from '../estimate/inputs.ts';
@@ -202,10 +202,3 @@ export function planWarnings(question: Question, plan: ClusterPlan, advised?: re
         .zh`broker 超过${BROKERS_USUAL_MAX}台，建议换更大的机型、用分层存储或拆分集群。`,
   ].filter((each) => each !== false && each !== null);
 }
-
-/** @deprecated Use `planWarnings`, which has both languages. */
-export const warningsOf = (...args: Parameters<typeof planWarnings>): string[] => planWarnings(...args).map(inEnglish);
-/** @deprecated Use `validationText`. */
-export const validationNote = (question: Question, plan: ClusterPlan): string => validationText(question, plan).en;
-/** @deprecated Use `writeStopNote`. */
-export const writeStopWarning = (question: Question): string | null => writeStopNote(question)?.en ?? null;

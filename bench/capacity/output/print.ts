@@ -1,6 +1,6 @@
 /** Formats `--explain` for a terminal. Each line has a value, its label, the rule-of-thumb value and its source. */
 
-import { formatFigure, formatQuantity } from '@mqlab/reports/index.ts';
+import { formatFigure, formatQuantity } from '@mqlab/reports/format.ts';
 import type { Plan } from '../estimate/plan.ts';
 import type { PlanLine } from '../estimate/plan-line.ts';
 import type { MeasuredBy } from '../measurement/measured-figures.ts';

@@ -1,6 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Admin, Producer, realPorts } from '@mqlab/core/index.ts';
+import { Admin } from '@mqlab/core/client/admin/admin.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import labRun from '@mqlab/labs/study/questions/recorded/capacity.json' with { type: 'json' };
 import { expect, test } from 'vitest';

@@ -154,6 +154,3 @@ export function usageOfAll(pids: readonly number[]): ProcessUsage | null {
   }
   return total;
 }
-
-/** @deprecated Use diskBytesRead. */
-export const deviceBytesRead = diskBytesRead;

@@ -16,8 +16,7 @@ import { type Payload, randomTextPayload } from '../../common/workload/payload.t
 import { writeBack } from '../load/page-cache.ts';
 import { drainPeer, loadPeer, type PeerLoadResult } from '../load/peer-load.ts';
 import type { PeerTopic } from '../peers/peer.ts';
-import { Recorder } from './recorder.ts';
-import type { Sample } from './samples.ts';
+import type { Recorder } from './recorder.ts';
 import { Session, type System } from './session.ts';
 import { measureStartUp, rehearseStart, START_UP } from './start-up.ts';
 import { type CompareWorkload, producerSetting } from './workload.ts';
@@ -30,26 +29,12 @@ export interface CompareOptions {
   readonly progress: (text: string) => void;
 }
 
-export interface CompareMeasured {
-  readonly samples: readonly Sample[];
-  /** One message per failure. */
-  readonly failures: readonly string[];
-}
-
 const PAYLOAD_SEED = 20_260_105;
 
 /** Collects samples and failure messages. */
 export interface Findings {
   readonly recorder: Recorder;
   readonly failures: string[];
-}
-
-/** @deprecated Use runCompare. */
-export async function measureComparison(options: CompareOptions): Promise<CompareMeasured> {
-  const findings: Findings = { recorder: new Recorder(), failures: [] };
-  await measureStartUps(options, findings);
-  for (const workload of options.workloads) await measureWorkload(options, workload, findings);
-  return { samples: findings.recorder.samples, failures: findings.failures };
 }
 
 export async function measureStartUps(

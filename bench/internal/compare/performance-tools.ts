@@ -98,6 +98,3 @@ function endToEndStep(tools: KafkaTools, { recordBytes, endToEndRecords: records
     },
   };
 }
-
-/** @deprecated Use measureWithTools. */
-export const measureNeutral = measureWithTools;

@@ -58,9 +58,6 @@ replicas or a live consumer, much of the distance to it cannot be removed.`;
 const ABOUT_CACHE = `Dirty pages are flushed to disk before each measurement. Kafka and mqlab release the page cache of a deleted topic
 immediately. Consumers read data that was just written, so it comes from the page cache.`;
 
-/** @deprecated A report describes only the methods that its run used. */
-export const ABOUT = [ABOUT_ROUNDS, ABOUT_GENERATOR, ABOUT_TOOLS, ABOUT_CACHE].join('\n\n');
-
 /** Describes only the methods that the run used. */
 function methodOf({ workloads, floors = [] }: CompareReport): string[] {
   const production = workloads.filter((workload) => 'client' in workload);

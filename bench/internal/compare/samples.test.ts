@@ -1,4 +1,5 @@
-import { checkRunData, renderReports } from '@mqlab/reports/index.ts';
+import { renderReports } from '@mqlab/reports/build.ts';
+import { checkRunData } from '@mqlab/reports/load-run-data.ts';
 import { expect, test } from 'vitest';
 import { cautionsOf, compareRunData } from './report.ts';
 import { figuresOf, jsonLine, type Sample } from './samples.ts';

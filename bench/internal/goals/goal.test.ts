@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { checkRunData, renderReports } from '@mqlab/reports/index.ts';
+import { renderReports } from '@mqlab/reports/build.ts';
+import { checkRunData } from '@mqlab/reports/load-run-data.ts';
 import { expect, test } from 'vitest';
 import type { Sample } from '../compare/samples.ts';
 import { type Goal, judge } from './goal.ts';

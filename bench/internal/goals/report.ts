@@ -193,9 +193,3 @@ function ratioChart(lines: readonly GoalLine[]): BarChart | null {
     ],
   };
 }
-
-/** @deprecated Use formatGoal. */
-export const goalWords = formatGoal;
-
-/** @deprecated Use formatLostGoals. */
-export const lostWords = formatLostGoals;

@@ -134,6 +134,3 @@ function systemMemory(): Memory | null {
     cachedBytes: () => Number(/^Cached:\s+(\d+)/m.exec(readFileSync('/proc/meminfo', 'latin1'))?.[1] ?? 0) * 1024,
   };
 }
-
-/** @deprecated Use withPrefaultedMemory. */
-export const withMemoryAtHand = withPrefaultedMemory;

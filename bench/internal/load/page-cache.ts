@@ -71,6 +71,3 @@ function eachSegment(dataDir: string, use: (fd: number) => void): void {
     }
   }
 }
-
-/** @deprecated Use evictSegments. */
-export const forgetSegments = evictSegments;

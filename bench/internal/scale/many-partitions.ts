@@ -76,6 +76,3 @@ export async function acknowledgeOne(bootstrap: string, topic: string): Promise<
   await producer.send({ topic, key: null, value: VALUE });
   await producer.close();
 }
-
-/** @deprecated Use createTopics. */
-export const makeTopics = createTopics;

@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type BenchRunData, benchRunSchema, buildReports } from '@mqlab/reports/index.ts';
+import { buildReports } from '@mqlab/reports/build.ts';
+import { type BenchRunData, benchRunSchema } from '@mqlab/reports/run-data.ts';
 import { expect, test } from 'vitest';
 import { thisMachine } from '../../common/measure/machine.ts';
 import type { ScaleData } from './scale.ts';

@@ -131,6 +131,3 @@ export function mayHaveNews({ origin, items, isolationLevel }: FetchCall): boole
     return problem !== ErrorCode.NONE || partition.readableEnd(isolationLevel) > fetchOffset;
   });
 }
-
-/** @deprecated Use `recordFollowerPositions`. */
-export { recordFollowerPositions as tellPositions };

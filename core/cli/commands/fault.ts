@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { isOwnName } from '../../ports/loopback.ts';
+import { isLoopbackName } from '../../ports/loopback.ts';
 import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { command, type Flag, flag } from '../kit/flags.ts';
 import { sayJson } from '../kit/output.ts';
@@ -134,7 +134,7 @@ function bodyOf(flags: Flags): object {
 function baseUrl(given = process.env[CONTROL_URL]): string {
   if (given === undefined) throw new UsageError(`--control or ${CONTROL_URL} is required: the URL in the ready line`);
   const url = /^\d+$/.test(given) ? `http://127.0.0.1:${given}` : given;
-  if (URL.canParse(url) && url.startsWith('http://') && isOwnName(new URL(url).host)) return new URL(url).origin;
+  if (URL.canParse(url) && url.startsWith('http://') && isLoopbackName(new URL(url).host)) return new URL(url).origin;
   throw new UsageError(`--control ${given}: expected a port, or a URL such as http://127.0.0.1:9099`);
 }
 

@@ -36,6 +36,3 @@ export function decoderOfDirectory(folder: string): RecordDecoder | null {
   const name = TOPICS[folder.replace(/-\d+$/, '')];
   return name === undefined ? null : DECODERS[name];
 }
-
-/** @deprecated Use decoderOfDirectory. */
-export const decoderOfFolder = decoderOfDirectory;

@@ -48,6 +48,3 @@ const WORDS: Readonly<Record<string, string>> = {
   ENOTFOUND: 'unknown host',
   EAI_AGAIN: 'unknown host',
 };
-
-/** @deprecated Use warnIfUnreachable. */
-export const tellIfUnreachable = warnIfUnreachable;

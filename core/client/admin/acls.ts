@@ -96,14 +96,3 @@ function ruleOf({ resourceType, patternType, operation, permissionType, ...rule 
     permission: nameOfCode(AclPermission, permissionType) as AclBinding['permission'],
   };
 }
-
-/** @deprecated Use describeAcls. */
-export const describeAccessRules = describeAcls;
-/** @deprecated Use createAcls. */
-export const createAccessRules = createAcls;
-/** @deprecated Use deleteAcls. */
-export const deleteAccessRules = deleteAcls;
-/** @deprecated Use AclBinding. */
-export type AccessRule = AclBinding;
-/** @deprecated Use AclBindingFilter. */
-export type AccessRuleFilter = AclBindingFilter;

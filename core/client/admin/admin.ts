@@ -46,7 +46,7 @@ import {
   type TransactionListing,
 } from './transactions.ts';
 
-export type { AccessRule, AccessRuleFilter, AclBinding, AclBindingFilter } from './acls.ts';
+export type { AclBinding, AclBindingFilter } from './acls.ts';
 export type { CallOptions, ClusterDescription } from './admin-calls.ts';
 export type {
   FeatureDescription,
@@ -63,7 +63,7 @@ export type { GroupDescription, GroupFilter, GroupListing, GroupMemberDescriptio
 export type { LogDirDescription, ReplicaInLogDir, ReplicaMove } from './log-dirs.ts';
 export type { ListOffsetsOptions, OffsetQuery, OffsetSpec } from './log-ends.ts';
 export type { DeletionPoint, ElectionType, OngoingReassignment, Reassignment } from './partitions.ts';
-export type { ItemResult, ItemResults, PartResult, PartResults } from './parts.ts';
+export type { ItemResult, ItemResults } from './parts.ts';
 
 /** A topic to create. */
 export interface NewTopic {
@@ -419,30 +419,5 @@ export class Admin extends GroupAdmin {
   async close(): Promise<void> {
     this.metadata.close();
     this.calls.close();
-  }
-
-  /** @deprecated Use {@link Admin.describeClientQuotas}. */
-  describeQuotas(...args: Parameters<Admin['describeClientQuotas']>) {
-    return this.describeClientQuotas(...args);
-  }
-
-  /** @deprecated Use {@link Admin.alterClientQuotas}. */
-  alterQuotas(...args: Parameters<Admin['alterClientQuotas']>) {
-    return this.alterClientQuotas(...args);
-  }
-
-  /** @deprecated Use {@link Admin.alterUserScramCredentials}. */
-  alterScramCredentials(...args: Parameters<Admin['alterUserScramCredentials']>) {
-    return this.alterUserScramCredentials(...args);
-  }
-
-  /** @deprecated Use {@link Admin.describeUserScramCredentials}. */
-  describeScramCredentials(...args: Parameters<Admin['describeUserScramCredentials']>) {
-    return this.describeUserScramCredentials(...args);
-  }
-
-  /** @deprecated Use {@link Admin.incrementalAlterConfigs}. */
-  alterConfigs(...args: Parameters<Admin['incrementalAlterConfigs']>) {
-    return this.incrementalAlterConfigs(...args);
   }
 }

@@ -34,8 +34,6 @@ import { allValues, type ItemResults } from './parts.ts';
 export interface DescribeClusterOptions extends CallOptions {
   /** Include registered brokers that are fenced. Needs Kafka 4.0. Default: false. */
   readonly includeFencedBrokers?: boolean;
-  /** @deprecated Use `includeFencedBrokers`. */
-  readonly includesFenced?: boolean;
 }
 
 /** The methods of `Admin` for brokers, controllers, ACLs and replica placement. */
@@ -57,7 +55,7 @@ export class ClusterAdmin {
    * @returns The cluster ID and the brokers.
    */
   describeCluster(options: DescribeClusterOptions = {}): Promise<ClusterDescription> {
-    const ask = () => this.calls.describeCluster(options.includeFencedBrokers ?? options.includesFenced ?? false);
+    const ask = () => this.calls.describeCluster(options.includeFencedBrokers ?? false);
     return this.calls.retrying('describe cluster', ask, options.timeoutMs);
   }
 
@@ -287,30 +285,5 @@ export class ClusterAdmin {
   /** Like {@link ClusterAdmin.alterReplicaLogDirs}, with `true` or an error per `topic-partition@broker`. */
   alterReplicaLogDirsEach(moves: readonly ReplicaMove[], options: CallOptions = {}): Promise<ItemResults<true>> {
     return alterReplicaLogDirsEach(this.calls, moves, options);
-  }
-
-  /** @deprecated Use {@link ClusterAdmin.describeAcls}. */
-  describeAccessRules(...args: Parameters<ClusterAdmin['describeAcls']>) {
-    return this.describeAcls(...args);
-  }
-
-  /** @deprecated Use {@link ClusterAdmin.createAcls}. */
-  createAccessRules(...args: Parameters<ClusterAdmin['createAcls']>) {
-    return this.createAcls(...args);
-  }
-
-  /** @deprecated Use {@link ClusterAdmin.deleteAcls}. */
-  deleteAccessRules(...args: Parameters<ClusterAdmin['deleteAcls']>) {
-    return this.deleteAcls(...args);
-  }
-
-  /** @deprecated Use {@link ClusterAdmin.listPartitionReassignments}. */
-  listReassignments(...args: Parameters<ClusterAdmin['listPartitionReassignments']>) {
-    return this.listPartitionReassignments(...args);
-  }
-
-  /** @deprecated Use {@link ClusterAdmin.alterPartitionReassignmentsEach}. */
-  alterReassignmentsEach(...args: Parameters<ClusterAdmin['alterPartitionReassignmentsEach']>) {
-    return this.alterPartitionReassignmentsEach(...args);
   }
 }

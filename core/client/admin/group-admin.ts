@@ -179,24 +179,4 @@ export class GroupAdmin extends ClusterAdmin {
   alterShareGroupOffsets(groupId: string, offsets: readonly PartitionOffset[]): Promise<void> {
     return alterShareGroupOffsets(this.calls, groupId, offsets);
   }
-
-  /** @deprecated Use {@link GroupAdmin.listConsumerGroupOffsets}. */
-  listGroupOffsets(...args: Parameters<GroupAdmin['listConsumerGroupOffsets']>) {
-    return this.listConsumerGroupOffsets(...args);
-  }
-
-  /** @deprecated Use {@link GroupAdmin.listConsumerGroupOffsetsEach}. */
-  listGroupOffsetsEach(...args: Parameters<GroupAdmin['listConsumerGroupOffsetsEach']>) {
-    return this.listConsumerGroupOffsetsEach(...args);
-  }
-
-  /** @deprecated Use {@link GroupAdmin.alterConsumerGroupOffsets}. */
-  alterGroupOffsets(...args: Parameters<GroupAdmin['alterConsumerGroupOffsets']>) {
-    return this.alterConsumerGroupOffsets(...args);
-  }
-
-  /** @deprecated Use {@link GroupAdmin.deleteConsumerGroupOffsetsEach}. */
-  deleteGroupOffsetsEach(...args: Parameters<GroupAdmin['deleteConsumerGroupOffsetsEach']>) {
-    return this.deleteConsumerGroupOffsetsEach(...args);
-  }
 }

@@ -10,16 +10,6 @@ import type { TopicPartition } from '../consumer/topic-partition.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { asPart, type ItemResult, type ItemResults, isUnsupported, partValue } from './parts.ts';
 
-/** Re-exported for backward compatibility. */
-export {
-  alterGroupOffsets,
-  alterShareGroupOffsets,
-  type CommittedOffset,
-  listGroupOffsets,
-  listShareGroupOffsets,
-  type ShareGroupOffset,
-} from './group-positions.ts';
-
 /** A classic, consumer (KIP-848) or share (KIP-932) group. */
 export interface GroupListing {
   readonly groupId: string;

@@ -34,8 +34,6 @@ export interface ListOffsetsOptions extends CallOptions {
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed';
   /** Retry while a partition has no leader. Default: return its error immediately. */
   readonly waitForLeader?: boolean;
-  /** @deprecated Use `waitForLeader`. */
-  readonly waitsForLeader?: boolean;
   /** Current topic metadata, if the caller has it. Default: fetch it. */
   readonly topics?: ItemResults<TopicMetadata>;
 }
@@ -80,13 +78,13 @@ export function listOffsetsEach(
 export async function leadersOf<T extends TopicPartition>(
   calls: AdminCalls,
   partitions: readonly T[],
-  options: Pick<ListOffsetsOptions, 'waitForLeader' | 'waitsForLeader'> & {
+  options: Pick<ListOffsetsOptions, 'waitForLeader'> & {
     readonly topics?: ItemResults<TopicMetadata> | undefined;
   },
 ): Promise<readonly (readonly [T, number | ClientError])[]> {
   const names = (): string[] => [...new Set(partitions.map(({ topic }) => topic))];
   const topics = options.topics ?? topicsIn(calls, await fetchMetadata(calls, names()));
-  const waitForLeader = options.waitForLeader ?? options.waitsForLeader ?? false;
+  const waitForLeader = options.waitForLeader ?? false;
   return partitions.map((each) => [each, leaderOf(each, topics.get(each.topic), waitForLeader)]);
 }
 

@@ -6,10 +6,6 @@ import { ClientError } from '../client-error.ts';
 export type ItemResult<T> = T | ClientError;
 /** The results of a multi-item call, by item. Test each with `instanceof ClientError`. */
 export type ItemResults<T> = ReadonlyMap<string, ItemResult<T>>;
-/** @deprecated Use ItemResult. */
-export type PartResult<T> = ItemResult<T>;
-/** @deprecated Use ItemResults. */
-export type PartResults<T> = ItemResults<T>;
 
 /** Returns the values of all items, or throws the first error. */
 export function allValues<T>(results: ItemResults<T>): ReadonlyMap<string, T> {

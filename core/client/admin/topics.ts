@@ -48,9 +48,3 @@ function descriptionOf(topic: MetadataResponse['topics'][number]): TopicMetadata
     .sort((a, b) => a.index - b.index);
   return { name: topic.name ?? '', topicId: topic.topicId, isInternal: topic.isInternal, partitions };
 }
-
-/** @deprecated Use fetchMetadata. */
-export const askMetadata = fetchMetadata;
-
-/** @deprecated Use MetadataResponse. */
-export type MetadataAnswer = MetadataResponse;

@@ -65,6 +65,3 @@ export class ConsumerHeartbeats implements HeartbeatProtocol {
     return response;
   }
 }
-
-/** @deprecated Use ConsumerMemberState. */
-export type ConsumerWishes = ConsumerMemberState;

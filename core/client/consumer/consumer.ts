@@ -242,11 +242,6 @@ export class Consumer<K = Buffer, V = Buffer> {
     return this.topics.names();
   }
 
-  /** @deprecated Use {@link Consumer.subscription}. */
-  subscriptionTopics(): readonly string[] {
-    return this.subscription();
-  }
-
   /**
    * @returns The membership of the last assignment, even if since lost, for `producer.sendOffsetsToTransaction`.
    * @throws ClientError ILLEGAL_STATE without a `group.id`.
@@ -339,11 +334,6 @@ export class Consumer<K = Buffer, V = Buffer> {
   /** The error of the last metadata request, or null if it succeeded. Check it when polls stay empty. */
   get lastConnectionError(): ClientError | null {
     return this.metadata.lastError;
-  }
-
-  /** @deprecated Use {@link Consumer.lastConnectionError}. */
-  get connectionProblem(): ClientError | null {
-    return this.lastConnectionError;
   }
 
   // ── positions ──

@@ -276,6 +276,3 @@ export class EpochMembership implements Membership {
     this.stop();
   }
 }
-
-/** @deprecated Use HeartbeatResponse. */
-export type HeartbeatAnswer = HeartbeatResponse;

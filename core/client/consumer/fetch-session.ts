@@ -113,9 +113,3 @@ export class FetchSession {
     this.known = new Map();
   }
 }
-
-/** @deprecated Use PartitionFetch. */
-export type FetchWish = PartitionFetch;
-
-/** @deprecated Use TopicFetch. */
-export type TopicWishes<W extends PartitionFetch = PartitionFetch> = TopicFetch<W>;

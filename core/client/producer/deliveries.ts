@@ -239,6 +239,3 @@ export class Deliveries {
     this.onRelease();
   }
 }
-
-/** @deprecated Use BatchResponse. */
-export type BatchAnswer = BatchResponse;

@@ -1,5 +1,4 @@
 import type { Random } from '../../ports/random.ts';
-import { partitionForKey } from '../murmur2.ts';
 import type { ProducerRecord } from './record.ts';
 
 /** The argument of a {@link Partitioner}. `key` and `value` are already serialized. */
@@ -34,10 +33,6 @@ export function roundRobinPartitioner(): Partitioner {
     return count > 0 ? availablePartitions[counter % count]! : counter % partitionCount;
   };
 }
-
-/** Always partitions by key hash, and treats a null key as empty. This makes placement predictable in tests. */
-export const keyHashPartitioner: Partitioner = ({ key, partitionCount }) =>
-  partitionForKey(key ?? new Uint8Array(0), partitionCount);
 
 /** The sticky partition of one topic. */
 export class StickyPartition {

@@ -71,7 +71,7 @@ export class ProducerId {
       const raised = nextEpoch(this.identity);
       this.identity = raised;
       if (raised === null) return;
-      this.metrics.epochsRaised = ++this.metrics.epochBumps;
+      this.metrics.epochBumps++;
       sequences.restart(raised);
     }
   }

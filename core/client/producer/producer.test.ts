@@ -160,7 +160,7 @@ test('after a batch with an unknown outcome, the producer bumps its epoch and ac
       expect(await outcome(producer.send({ topic: 't', value: 'lost' }))).toMatchObject({ outcome: 'unknown' });
       expect(await outcome(producer.send({ topic: 't', value: 'b' }))).toBe(1);
       expect(broker.seen.at(-1)).toMatchObject({ producerEpoch: 1, baseSequence: 0 });
-      expect(producer.metrics).toMatchObject({ epochBumps: 1, epochsRaised: 1 });
+      expect(producer.metrics).toMatchObject({ epochBumps: 1 });
       await producer.close();
     },
   ));

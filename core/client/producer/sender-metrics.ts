@@ -11,8 +11,6 @@ export interface SenderMetrics {
   throttleTimeMs: number;
   /** How often the idempotent producer bumped its own epoch (KIP-360). */
   epochBumps: number;
-  /** @deprecated Use `epochBumps`. */
-  epochsRaised: number;
 }
 
 export function noMetrics(): SenderMetrics {
@@ -26,6 +24,5 @@ export function noMetrics(): SenderMetrics {
     bytesSent: 0,
     throttleTimeMs: 0,
     epochBumps: 0,
-    epochsRaised: 0,
   };
 }

@@ -20,18 +20,7 @@ export const stringSerializer: Serializer<string> = (_topic, data) => Buffer.fro
 /** Encodes a value as UTF-8 JSON. */
 export const jsonSerializer: Serializer<unknown> = (_topic, data) => Buffer.from(JSON.stringify(data));
 
-/** Encodes 8 big-endian bytes, like Kafka's LongSerializer. */
-export const longSerializer: Serializer<number | bigint> = (_topic, data) => {
-  const bytes = Buffer.allocUnsafe(8);
-  bytes.writeBigInt64BE(BigInt(data));
-  return bytes;
-};
-
 /** The default deserializer. Returns the bytes unchanged. */
 export const bytesDeserializer: Deserializer<Buffer> = (_topic, data) => data;
 /** Decodes UTF-8. */
 export const stringDeserializer: Deserializer<string> = (_topic, data) => data.toString('utf8');
-/** Parses UTF-8 JSON. */
-export const jsonDeserializer: Deserializer<unknown> = (_topic, data) => JSON.parse(data.toString('utf8'));
-/** Decodes 8 big-endian bytes, like Kafka's LongDeserializer. */
-export const longDeserializer: Deserializer<bigint> = (_topic, data) => data.readBigInt64BE(0);

@@ -34,6 +34,3 @@ export function batchesOf(acks: ReadonlyMap<number, OffsetAcknowledgement>): Ack
   }
   return batches;
 }
-
-/** @deprecated Use OffsetAcknowledgement. */
-export type OffsetVerdict = OffsetAcknowledgement;

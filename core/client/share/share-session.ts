@@ -92,6 +92,3 @@ function topicsOf(places: readonly SharePartition[], acks: readonly PartitionAck
   }
   return [...topics.values()];
 }
-
-/** @deprecated Use PartitionAcks. */
-export type Verdicts = PartitionAcks;

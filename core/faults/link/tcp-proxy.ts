@@ -10,7 +10,6 @@ import { Links } from './links.ts';
 
 const CONNECT_MS_MAX = 10_000;
 
-export type ProxyAddress = Address;
 type ProxyPorts = Pick<Ports, 'clock' | 'network'>;
 
 export class TcpProxy extends Links {

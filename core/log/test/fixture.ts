@@ -127,6 +127,3 @@ export function readAll(
     offset = result.endOffset;
   }
 }
-
-/** @deprecated Use TestDirectory. */
-export { TestDirectory as TestFolder };

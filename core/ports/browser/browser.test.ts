@@ -3,10 +3,9 @@ import * as crypto from 'node:crypto';
 import * as zlib from 'node:zlib';
 import { fc, test as property } from '@fast-check/vitest';
 import { describe, expect, test } from 'vitest';
-import { crc32c as nativeCrc32c } from '../../addons/crc32c.ts';
 import { isUtf8, Buffer as Own } from './buffer.ts';
 import { carry, existsSync, readFileSync } from './carried-files.ts';
-import { crc32, crc32c } from './crc32.ts';
+import { crc32 } from './crc32.ts';
 import { createHash, hash } from './crypto.ts';
 import * as own from './zlib.ts';
 
@@ -32,7 +31,6 @@ describe('browser replacements for Node.js built-ins', () => {
 
   property.prop([bytes, bytes])('checksums and hashes match Node.js, also when computed in parts', (a, b) => {
     expect(crc32(b, crc32(a))).toBe(zlib.crc32(Buffer.concat([a, b])));
-    expect(crc32c(b, crc32c(a))).toBe(nativeCrc32c(Buffer.concat([a, b])));
     for (const name of ['sha1', 'sha256', 'sha512']) {
       const expected = crypto.createHash(name).update(a).update(b).digest('hex');
       expect(createHash(name).update(a).update(b).digest('hex')).toBe(expected);

@@ -34,6 +34,3 @@ export function tlsSettings(
     ...more,
   };
 }
-
-/** @deprecated Use certificateSpec. */
-export const wish = certificateSpec;

@@ -1,8 +1,12 @@
-// A program against the public API of release 3dd8182. It is never changed. `write` creates a topic, an ACL and a SCRAM
-// user, and `read` prints them as JSON.
+// The contents of the data directory of release 3dd8182. `write` creates a topic, an ACL and a SCRAM user, and `read`
+// prints them as JSON.
 //
 //     node program-3dd8182.ts write|read HOST:PORT
-import { Admin, Consumer, Producer, realPorts, stringDeserializer, stringSerializer } from '@mqlab/core';
+import { Admin } from '../../client/admin/admin.ts';
+import { Consumer } from '../../client/consumer/consumer.ts';
+import { Producer } from '../../client/producer/producer.ts';
+import { stringDeserializer, stringSerializer } from '../../client/producer/serializers.ts';
+import { realPorts } from '../../ports/real/ports.ts';
 
 const RECORDS = 3;
 const [command, bootstrap] = process.argv.slice(2);
@@ -14,10 +18,10 @@ if (command === 'write') {
   await admin.createTopics([
     { name: 'orders', partitions: 1, replicationFactor: 1, configs: { 'retention.ms': '-1' } },
   ]);
-  await admin.alterScramCredentials('alice', [
+  await admin.alterUserScramCredentials('alice', [
     { mechanism: 'SCRAM-SHA-256', password: 'alice-secret', iterations: 4096 },
   ]);
-  await admin.createAccessRules([
+  await admin.createAcls([
     {
       resourceType: 'TOPIC',
       resourceName: 'orders',
@@ -42,7 +46,7 @@ if (command === 'write') {
   while (records.length < RECORDS)
     for (const { offset, value } of await consumer.poll(1000)) records.push(`${offset} ${value}`);
   await consumer.close();
-  const [acls, users] = [await admin.describeAccessRules(), await admin.describeScramCredentials()];
+  const [acls, users] = [await admin.describeAcls(), await admin.describeUserScramCredentials()];
   console.log(JSON.stringify({ records, acls, users }, null, 2));
 }
 await admin.close();

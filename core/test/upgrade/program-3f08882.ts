@@ -1,8 +1,12 @@
-// A program against the public API of release 3f08882. It is never changed. `write` creates a topic on brokers 1 and 2,
-// with records, and a SCRAM user. `read` prints them as JSON, with the ISR and the eligible leader replicas.
+// The contents of the data directory of release 3f08882. `write` creates a topic on brokers 1 and 2, with records, and
+// a SCRAM user. `read` prints them as JSON, with the ISR and the eligible leader replicas.
 //
 //     node program-3f08882.ts write|read HOST:PORT
-import { Admin, Consumer, Producer, realPorts, stringDeserializer, stringSerializer } from '@mqlab/core';
+import { Admin } from '../../client/admin/admin.ts';
+import { Consumer } from '../../client/consumer/consumer.ts';
+import { Producer } from '../../client/producer/producer.ts';
+import { stringDeserializer, stringSerializer } from '../../client/producer/serializers.ts';
+import { realPorts } from '../../ports/real/ports.ts';
 
 const RECORDS = 3;
 const [command, bootstrap] = process.argv.slice(2);

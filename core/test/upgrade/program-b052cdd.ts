@@ -1,8 +1,12 @@
-// A program against the public API of release b052cdd. It is never changed. `write` creates a topic and fills the Schema
-// Registry. `read` prints both as JSON, and registers one more schema, which must not reuse a deleted id or version.
+// The contents of the data directory of release b052cdd. `write` creates a topic and fills the Schema Registry. `read`
+// prints both as JSON, and registers one more schema, which must not reuse a deleted id or version.
 //
 //     node program-b052cdd.ts write|read HOST:PORT REGISTRY_URL
-import { Admin, Consumer, Producer, realPorts, stringDeserializer, stringSerializer } from '@mqlab/core';
+import { Admin } from '../../client/admin/admin.ts';
+import { Consumer } from '../../client/consumer/consumer.ts';
+import { Producer } from '../../client/producer/producer.ts';
+import { stringDeserializer, stringSerializer } from '../../client/producer/serializers.ts';
+import { realPorts } from '../../ports/real/ports.ts';
 
 const RECORDS = 3;
 const [command, bootstrap, registry] = process.argv.slice(2);

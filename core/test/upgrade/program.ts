@@ -1,8 +1,12 @@
-// A program against the public API of release b5f3c82. It is never changed. `write` fills topics, and `read` prints the
-// cluster's contents as JSON.
+// The contents of the data directory of release b5f3c82. `write` fills topics, and `read` prints the cluster's contents
+// as JSON.
 //
 // node program.ts write|read HOST:PORT
-import { Admin, Consumer, Producer, realPorts, stringDeserializer, stringSerializer } from '@mqlab/core';
+import { Admin } from '../../client/admin/admin.ts';
+import { Consumer } from '../../client/consumer/consumer.ts';
+import { Producer } from '../../client/producer/producer.ts';
+import { stringDeserializer, stringSerializer } from '../../client/producer/serializers.ts';
+import { realPorts } from '../../ports/real/ports.ts';
 
 const BEGAN_MS = 1_767_225_600_000;
 const HOUR_MS = 3_600_000;
@@ -44,7 +48,7 @@ async function write(bootstrap: string): Promise<void> {
     else await transfers.commitTransaction();
   }
   await transfers.close();
-  await admin.alterGroupOffsets('readers', [{ topic: 'plain', partition: 1, offset: 33 }]);
+  await admin.alterConsumerGroupOffsets('readers', [{ topic: 'plain', partition: 1, offset: 33 }]);
   await admin.close();
 }
 

@@ -1,4 +1,4 @@
-// The data directories of earlier releases open without loss, and programs written against their APIs still run.
+// The data directories of earlier releases open without loss.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -13,7 +13,6 @@ import { ELR_FEATURE } from '../../controller/eligible-leaders.ts';
 import { freePorts } from '../../local-cluster/free-ports.ts';
 import { NodeProcess } from '../../local-cluster/node-process.ts';
 import { realPorts } from '../../ports/real/ports.ts';
-import { startCluster } from '../../testing/test-cluster.ts';
 import { startBroker } from '../foreign/harness.ts';
 
 interface Held {
@@ -26,20 +25,15 @@ const at = (name: string): string => fileURLToPath(new URL(name, import.meta.url
 const expected = JSON.parse(readFileSync(at('expected.json'), 'utf8')) as Held;
 const RUN_MS_MAX = 100_000;
 
-function program(
-  command: 'write' | 'read',
-  bootstrap: string,
-  file = 'program.ts',
-  ...more: string[]
-): Promise<string> {
+function read(bootstrap: string, file = 'program.ts', ...more: string[]): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [at(file), command, bootstrap, ...more], { timeout: RUN_MS_MAX });
+    const child = spawn(process.execPath, [at(file), 'read', bootstrap, ...more], { timeout: RUN_MS_MAX });
     let stdout = '';
     let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => void (stdout += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => void (stderr += text));
     child.once('error', reject);
-    child.once('close', (code) => (code === 0 ? resolve(stdout) : reject(new Error(`${command}: ${code} ${stderr}`))));
+    child.once('close', (code) => (code === 0 ? resolve(stdout) : reject(new Error(`${file}: ${code} ${stderr}`))));
   });
 }
 
@@ -61,27 +55,16 @@ test.each([true, false])(
     if (!isClean)
       for (const name of ['.kafka_cleanshutdown', 'recovery-point-offset-checkpoint']) rmSync(join(directory, name));
     const broker = await brokerOver(directory);
-    expect(JSON.parse(await program('read', broker.bootstrap))).toEqual(expected);
+    expect(JSON.parse(await read(broker.bootstrap))).toEqual(expected);
     expect(broker.stderr()).toBe('');
     expect(await broker.stop()).toBe(0);
   },
 );
 
-test('a client program written against the API of release b5f3c82 still writes and reads the expected data', {
-  timeout: 240_000,
-}, async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  const broker = await brokerOver(directory);
-  await program('write', broker.bootstrap);
-  const { committed, records } = JSON.parse(await program('read', broker.bootstrap)) as Held;
-  expect({ committed, records }).toEqual({ committed: expected.committed, records: expected.records });
-});
-
 const WITH_ACLS = { 'authorizer.class.name': AUTHORIZER, 'super.users': 'User:ANONYMOUS' };
 const expectedOf3dd8182: unknown = JSON.parse(readFileSync(at('expected-3dd8182.json'), 'utf8'));
 const read3dd8182 = async (bootstrap: string): Promise<unknown> =>
-  JSON.parse(await program('read', bootstrap, 'program-3dd8182.ts'));
+  JSON.parse(await read(bootstrap, 'program-3dd8182.ts'));
 
 test('a data directory of release 3dd8182 opens with all data and ELR disabled, and ELR can then be enabled', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
@@ -101,17 +84,9 @@ test('a data directory of release 3dd8182 opens with all data and ELR disabled, 
   expect(await read3dd8182(broker.bootstrap)).toEqual(expectedOf3dd8182);
 });
 
-test('a client program written against the API of release 3dd8182 still writes and reads the expected data', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  const broker = await brokerOver(directory, WITH_ACLS);
-  await program('write', broker.bootstrap, 'program-3dd8182.ts');
-  expect(await read3dd8182(broker.bootstrap)).toEqual(expectedOf3dd8182);
-});
-
 const expectedOf3f08882 = JSON.parse(readFileSync(at('expected-3f08882.json'), 'utf8')) as object;
 const read3f08882 = async (bootstrap: string): Promise<unknown> =>
-  JSON.parse(await program('read', bootstrap, 'program-3f08882.ts'));
+  JSON.parse(await read(bootstrap, 'program-3f08882.ts'));
 
 test('a data directory of release 3f08882 opens with all data, including its eligible leader replicas', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
@@ -120,12 +95,6 @@ test('a data directory of release 3f08882 opens with all data, including its eli
   const broker = await brokerOver(directory);
   expect(await read3f08882(broker.bootstrap)).toEqual(expectedOf3f08882);
   expect(broker.stderr()).toBe('');
-});
-
-test('a client program written against the API of release 3f08882 still writes and reads the expected data', async () => {
-  await using cluster = await startCluster({ brokers: 2 });
-  await program('write', cluster.bootstrapServers, 'program-3f08882.ts');
-  expect(await read3f08882(cluster.bootstrapServers)).toEqual({ ...expectedOf3f08882, isr: [1, 2], elr: [] });
 });
 
 const expectedOfB052cdd = JSON.parse(readFileSync(at('expected-b052cdd.json'), 'utf8')) as object;
@@ -145,18 +114,9 @@ test.each(['b052cdd', 'f02b1aa8'])(
     });
     const [ready] = await Promise.race([once(createInterface(broker.stdout), 'line'), closed]);
     const [, bootstrap, registry] = /^ready (\S+) registry=(\S+)$/.exec(ready)!;
-    expect(JSON.parse(await program('read', bootstrap!, 'program-b052cdd.ts', registry!))).toMatchObject(
-      expectedOfB052cdd,
-    );
+    expect(JSON.parse(await read(bootstrap!, 'program-b052cdd.ts', registry!))).toMatchObject(expectedOfB052cdd);
   },
 );
-
-test('a client program written against the API of release b052cdd still writes and reads the expected data', async () => {
-  await using cluster = await startCluster({ brokers: 1, registryPort: 0 });
-  const args = [cluster.bootstrapServers, 'program-b052cdd.ts', cluster.registryUrl!] as const;
-  await program('write', ...args);
-  expect(JSON.parse(await program('read', ...args))).toMatchObject(expectedOfB052cdd);
-});
 
 test("a released directory opens with Kafka's quickstart file as a static quorum, which can then become dynamic", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'mqlab-upgrade-'));
@@ -179,7 +139,7 @@ test("a released directory opens with Kafka's quickstart file as a static quorum
   await node.kill();
   await node.start();
   expect(await level()).toBe(1);
-  expect(JSON.parse(await program('read', `127.0.0.1:${port}`))).toEqual(expected);
+  expect(JSON.parse(await read(`127.0.0.1:${port}`))).toEqual(expected);
 });
 
 test('a dynamic quorum of release a6f2e6e1 opens with all data, and without the controller that it removed', async () => {

@@ -6,7 +6,6 @@ import type { LabRunData } from '@mqlab/reports/run-data.ts';
 import { labLabels, missingLabels, translatedRun } from '@mqlab/reports/study/labels.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { inSimulator } from '../../kit/application/in-simulator.ts';
 import { configured } from '../../kit/engine/configure.ts';
 import { labData } from '../../kit/engine/lab-data.ts';
 import { setFlags } from '../../kit/engine/rows.ts';
@@ -17,9 +16,8 @@ import { valueTexts } from '../../kit/parameters/values.ts';
 import { problemsInLesson } from '../../kit/test/lesson.ts';
 import { labProblems, pointProblems, valuesArbitrary } from '../../kit/test/parameter-values.ts';
 import { type Dispatch, dispatchByKey, dispatchRoundRobin } from './app/dispatcher.ts';
-import { QUIET_BROKER, simulateDrain } from './drain/targets.ts';
+import { simulateDrain } from './drain/targets.ts';
 import { experiment, measureFanOut } from './experiment.ts';
-import { measureDrain, predictDrain } from './figures/drain-curve.ts';
 import { drainResults } from './figures/drain-results.ts';
 import { lab } from './lab.ts';
 import { PARAMETERS, workloadOf } from './parameters.ts';
@@ -137,21 +135,3 @@ test.each<[ParameterValues, RegExp, (readonly InputRecord[])?]>([
     for (const text of [...chinese.limits, chinese.verdicts.at(-1)!.scope]) expect(text).toMatch(/\p{Script=Han}/u);
   },
 );
-
-test('the deprecated measureDrain() agrees with predictDrain()', async () => {
-  const curve = await inSimulator({ seed: 1, broker: QUIET_BROKER }, (target) => {
-    const work = (): Promise<void> => new Promise((resolve) => target.clock.setTimer(100, resolve));
-    const times = { awayMs: 50_000, tickMs: 100, pollMs: 100, drainMsMax: 60_000 };
-    return measureDrain(target, {
-      ...times,
-      layout: 'by-key',
-      work,
-      arrivalsPerSecond: 2,
-      startRecords: 50,
-      input: flights,
-      name: 'a',
-    });
-  });
-  expect(curve.backlog).toBe(150);
-  expect(curve.drainMs / predictDrain(curve, 100, 2).drainMs).toBeCloseTo(1, 1);
-});

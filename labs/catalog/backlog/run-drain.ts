@@ -8,6 +8,7 @@ import { sleep } from '@mqlab/core/ports/clock.ts';
 import { finalRead, healAll } from '../../kit/application/finish-run.ts';
 import { Places } from '../../kit/application/group-progress.ts';
 import { type Life, Members } from '../../kit/application/members.ts';
+import { recordedClient } from '../../kit/application/recorded-clients.ts';
 import type { RunContext } from '../../kit/lab.ts';
 import { consume } from './app/consumer.ts';
 import { type CutBack, type Layout, untilNoLag } from './app/cut-back.ts';
@@ -15,7 +16,6 @@ import type { Dispatch } from './app/dispatcher.ts';
 import type { Environment } from './app/environment.ts';
 import { Store } from './app/store.ts';
 import { type BacklogPlan, type Flight, flightsOf } from './plan.ts';
-import { recordedClient } from './recorded-client.ts';
 
 export type { Dispatch };
 

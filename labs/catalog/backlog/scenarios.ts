@@ -176,15 +176,3 @@ export function scenariosFor(given?: ParameterValues): readonly Scenario<Backlog
     return parts.id === 'round-robin' ? { ...scaled, ...roundRobin } : scaled;
   });
 }
-
-/** @deprecated Use `scenariosFor`. */
-export const IN_TURN = SCENARIOS[0]!;
-/** @deprecated Use `scenariosFor`. */
-export const BY_KEY = SCENARIOS.find(({ id }) => id === 'by-key')!;
-
-/** @deprecated Use `FIX`. */
-export const CURE = FIX;
-/** @deprecated Use `FIX_CHECKS`. */
-export const CURE_CHECKS = FIX_CHECKS;
-/** @deprecated Use `FIX_PLANS`. */
-export const CURE_PLANS = FIX_PLANS;

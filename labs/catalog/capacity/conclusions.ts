@@ -22,8 +22,6 @@ export const CLAIMED = {
   bytesPerDay: 100e9,
   diskBytes: 1e12,
 } as const;
-/** @deprecated Use CLAIMED. */
-export const NOTES_SAY = CLAIMED;
 
 /** The relative tolerance of "about". */
 const ABOUT = 0.05;

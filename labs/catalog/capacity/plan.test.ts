@@ -8,7 +8,6 @@ import { RECORDED_FIGURES } from '@mqlab/bench/capacity/measurement/recorded.ts'
 import type { LoadResult } from '@mqlab/bench/internal/load/run-load.ts';
 import { expect, test } from 'vitest';
 import { judgeClaims } from './conclusions.ts';
-import { brokersOf } from './deprecated.ts';
 import { peakHourFactor } from './peak-hour.ts';
 import { planCapacity } from './plan.ts';
 
@@ -68,7 +67,7 @@ test('with a week of retention for 100 million users, disk size rather than thro
   const { brokers } = planCapacity(inputs, RECORDED_FIGURES);
   expect(brokers).toBe(plannedValue('brokers-by-disk-size', inputs, RECORDED_FIGURES));
   expect(plannedValue('disk-per-broker', inputs)).toBeLessThanOrEqual(plannedValue('diskBytes', inputs));
-  expect(brokersOf(inputs, RECORDED_FIGURES)).toMatchObject({ count: brokers, bySafety: { value: 3 } });
+  expect(plannedValue('brokers-by-safety', inputs, RECORDED_FIGURES)).toBe(3);
 });
 
 test('per-broker produce capacity is derived from the sustained rate of a load test, not from its maximum rate', () => {

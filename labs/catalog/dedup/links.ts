@@ -23,13 +23,8 @@ export interface InHand {
   progress: Progress;
 }
 
-/** @deprecated A strategy labels its effect. See `Purpose`. */
-export type EffectKind = 'departures' | 'redis' | 'notices';
-
 export interface LinkSettings extends StoreLink {
   readonly inHand: InHand;
-  /** @deprecated A strategy labels its effect. See `Purpose`. */
-  readonly effect?: EffectKind;
   /** Returns the record's value for an order id. */
   readonly recordOf: (id: string) => string;
 }

@@ -16,7 +16,7 @@ import type { RunContext } from '../../kit/lab.ts';
 import { openStores } from '../../kit/stores/open-stores.ts';
 import { consume } from './application.ts';
 import { Connections } from './connections.ts';
-import { type EffectKind, type InHand, linkConsumer, linkStores } from './links.ts';
+import { type InHand, linkConsumer, linkStores } from './links.ts';
 import type { DedupPlan } from './plan.ts';
 import { momentOf, noProgress } from './progress.ts';
 import { type Order, readOrder, type Strategy } from './strategies/strategy.ts';
@@ -33,8 +33,6 @@ const CONSUMERS = ['c1', 'c2'] as const;
 
 export interface RunSettings {
   readonly strategy: Strategy;
-  /** @deprecated A strategy labels its effect. See `Purpose`. */
-  readonly effect?: EffectKind;
   /** The strategy writes an id in addition to the effect. */
   readonly usesId: boolean;
 }

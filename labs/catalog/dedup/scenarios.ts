@@ -12,7 +12,6 @@ import { liveness } from '../../kit/checkers/liveness.ts';
 import type { Scenario, Variant } from '../../kit/lab.ts';
 import { type OwnParts, scenario } from '../../kit/scenario.ts';
 import { lastWriter } from './checks.ts';
-import type { EffectKind } from './links.ts';
 import { type DedupPlan, describePlan, LONG_PAUSE_MS, type PlanLimits, planArbitrary } from './plan.ts';
 import { DRAIN_MS_MAX, type RunSettings, runDedup } from './run.ts';
 import {
@@ -63,8 +62,6 @@ const ONCE_AND_MORE: readonly Check[] = [
 
 export interface Way {
   readonly strategy: Strategy;
-  /** @deprecated A strategy labels its effect. See `Purpose`. */
-  readonly effect?: EffectKind;
   readonly usesId?: boolean;
 }
 

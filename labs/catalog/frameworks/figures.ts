@@ -3,10 +3,9 @@
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
-import type { Conclusion } from '../../kit/verdict.ts';
 import { FRAMEWORKS, type Framework, runApplications, type Shown } from './applications.ts';
 import { RECORDED, RECORDED_ON } from './recorded.ts';
-import { judgeFrameworks, MEASURED_CLAIMS } from './verdicts.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 const NAMES = Object.keys(FRAMEWORKS) as Framework[];
 const nameOf = (framework: Framework): string => FRAMEWORKS[framework];
@@ -38,11 +37,6 @@ export async function frameworkFigures({ observed }: FigureContext): Promise<Lab
       (name) => `${FRAMEWORKS[name]} did not run this time: ${RECORDED_ON}.`,
     ),
   };
-}
-
-/** @deprecated Use `MEASURED_CLAIMS` in `verdicts.ts`. */
-export function conclude(shown: readonly Shown[], isAllNow: boolean): Conclusion {
-  return { claim: 'C96', ...judgeFrameworks({ shown, recorded: isAllNow ? null : RECORDED_ON }) };
 }
 
 function applicationsTable(shown: readonly Shown[], isNow: (framework: Framework) => boolean): Table {

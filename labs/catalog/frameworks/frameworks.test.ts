@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import type { FigureContext } from '../../kit/lab.ts';
 import { exitCodeOf } from '../../kit/verdict.ts';
 import { shownIn } from './applications.ts';
-import { conclude } from './figures.ts';
 import { lab } from './lab.ts';
+import { judgeFrameworks } from './verdicts.ts';
 
 const report = (statuses: readonly string[]) => ({
   testResults: [
@@ -21,11 +21,11 @@ test('one failed framework test refutes the compatibility claim, passed tests co
     ['thing 0', true],
     ['thing 1', false],
   ]);
-  expect(conclude(shown, true)).toMatchObject({
+  expect(judgeFrameworks({ shown, recorded: null })).toMatchObject({
     verdict: 'refuted',
     scope: expect.stringContaining('Spring Boot failed: thing 1'),
   });
-  expect(conclude(shown.slice(0, 1), true).verdict).toBe('confirmed');
+  expect(judgeFrameworks({ shown: shown.slice(0, 1), recorded: null }).verdict).toBe('confirmed');
   expect(shownIn(report(['pending']))).toEqual([]);
 });
 

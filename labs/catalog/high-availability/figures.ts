@@ -1,16 +1,15 @@
 /** Reports the write outage and the lost messages of each system. */
 
 import type { LineChart } from '@mqlab/reports/chart-spec.ts';
-import { formatNumber } from '@mqlab/reports/index.ts';
+import { formatNumber } from '@mqlab/reports/format.ts';
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { FigureContext, LabFigures } from '../../kit/lab.ts';
 import type { SystemRules } from '../../kit/systems.ts';
-import type { Conclusion } from '../../kit/verdict.ts';
 import { type Outage, RETRY_MS, TIMES } from './outage.ts';
 import { RECORDED, RECORDED_ON } from './recorded.ts';
 import { SYSTEMS, type System, TITLES } from './systems.ts';
-import { MEASURED_CLAIMS, type Values } from './verdicts.ts';
+import { MEASURED_CLAIMS } from './verdicts.ts';
 
 interface Taken {
   readonly version: string;
@@ -87,12 +86,6 @@ async function takeAll({ profile, simulated, seed, progress }: FigureContext): P
 function recorded(): Record<System, Taken> {
   const entries = SYSTEMS.map((system) => [system, { ...RECORDED[system], source: RECORDED_ON, isRecorded: true }]);
   return Object.fromEntries(entries) as Record<System, Taken>;
-}
-
-/** @deprecated Use `MEASURED_CLAIMS` in `verdicts.ts`. */
-export function conclude(all: Omit<Values, 'rabbitmq-unasked'>): Conclusion[] {
-  const claims = MEASURED_CLAIMS.filter(({ claim }) => claim === 'C46' || claim === 'C94');
-  return claims.map(({ claim, judge }) => ({ claim, ...judge(all as Values)! }));
 }
 
 function writesChart(all: All): LineChart {

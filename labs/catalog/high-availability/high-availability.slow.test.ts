@@ -4,9 +4,9 @@
 import { sleep } from '@mqlab/core/ports/clock.ts';
 import { expect, test } from 'vitest';
 import { openTarget } from '../../kit/targets/open-target.ts';
-import { conclude } from './figures.ts';
 import { type Cluster, loseANode, type Outage, TIMES } from './outage.ts';
 import { simulateOutage } from './simulate.ts';
+import { MEASURED_CLAIMS, type Values } from './verdicts.ts';
 
 test('an mqlab cluster fails over to another leader and loses no acknowledged message', async () => {
   const outage = await simulateOutage({ profile: 'quick', seed: 3, input: [], options: {} });
@@ -54,7 +54,9 @@ test('the failover claims are refuted if Kafka stays down until its node returns
   const of = (unavailableMs: number) => ({ outage: { unavailableMs, lost: 0 } });
   const [spread, alone] = [of(9_000), of(TIMES.downMs + 500)];
   const all = { mqlab: spread, kafka: spread, 'rabbitmq-quorum': spread, 'rabbitmq-classic': alone };
-  expect(conclude(all).map(({ verdict }) => verdict)).toEqual(['conditional', 'conditional']);
-  expect(conclude({ ...all, kafka: alone }).map(({ verdict }) => verdict)).toEqual(['refuted', 'refuted']);
-  expect(conclude({ ...all, 'rabbitmq-classic': spread })[1]!.verdict).toBe('refuted');
+  const claims = MEASURED_CLAIMS.filter(({ claim }) => claim === 'C46' || claim === 'C94');
+  const verdictsOf = (values: Partial<Values>) => claims.map(({ judge }) => judge(values as Values)!.verdict);
+  expect(verdictsOf(all)).toEqual(['conditional', 'conditional']);
+  expect(verdictsOf({ ...all, kafka: alone })).toEqual(['refuted', 'refuted']);
+  expect(verdictsOf({ ...all, 'rabbitmq-classic': spread })[1]).toBe('refuted');
 });

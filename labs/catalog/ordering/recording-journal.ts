@@ -83,13 +83,6 @@ export class RecordingJournal implements Journal {
       this.#observer.reach(GOALS.refused);
     }
   }
-
-  /** @deprecated `Members` records a crash. */
-  crashed(): void {
-    this.#open.clear();
-    this.#recorder.note(this.#app, { type: 'crash' });
-    this.#observer.ended(this.#app, 'crash');
-  }
 }
 
 type CommitPartitions = Parameters<Journal['assigned']>[0];

@@ -25,10 +25,6 @@ export const RECORDED_RUN: RecordedRun = {
   machine: distinct(entries.map(machineOf)),
   command: 'npm run record -- --lab which-queue',
 };
-/** @deprecated The topic results are part of {@link RECORDED_RUN}. */
-export const KAFKA_TOPICS_RUN: RecordedRun = RECORDED_RUN;
-/** @deprecated Use the length of `recordsPerSecond`. */
-export const RECORDED_SAMPLES: number = Math.min(...entries.map(({ result }) => result.recordsPerSecond.length));
 
 /** This follows from the configuration of each system (see its `settings`). It is not a measurement. */
 function durabilityOf({ name, version }: SystemMeasured): string {

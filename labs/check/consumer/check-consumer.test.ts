@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { type ConsumerCheck, checkConsumer } from './check-consumer.ts';
 
 /** A handler that inserts an uppercase ID without deduplicating. */
-function inserting(wrapper: 'instrument' | 'through'): ConsumerCheck {
+function inserting(): ConsumerCheck {
   let rows: string[] = [];
   const store = { insert: async (id: string) => void rows.push(id) };
   return {
-    handle: ({ value }, faultPoints) => faultPoints[wrapper](store).insert(value.toUpperCase()),
+    handle: ({ value }, faultPoints) => faultPoints.instrument(store).insert(value.toUpperCase()),
     effects: () => rows,
     reset: () => (rows = []),
   };
@@ -15,21 +15,16 @@ function inserting(wrapper: 'instrument' | 'through'): ConsumerCheck {
 
 const id = ({ value }: { readonly value: string }): string => value.toUpperCase();
 
-test('checkConsumer() gives the same result with the deprecated through, nameOf and batch, and still returns doubled and story', async () => {
-  const current = await checkConsumer({ ...inserting('instrument'), idOf: id, batchSize: 3 });
-  const deprecated = await checkConsumer({ ...inserting('through'), nameOf: id, batch: 3 });
-  expect(current.duplicated).toEqual(['ORDER-1']);
-  expect(current.trace).toContain('member 1 polls order-1, order-2, order-3.\nmember 1 crashes after insert.');
-  expect(deprecated).toEqual({ ...current, doubled: current.duplicated, story: current.trace });
+test('checkConsumer() names a duplicate by idOf, and polls batchSize records at a time', async () => {
+  const result = await checkConsumer({ ...inserting(), idOf: id, batchSize: 3 });
+  expect(result.duplicated).toEqual(['ORDER-1']);
+  expect(result.trace).toContain('member 1 polls order-1, order-2, order-3.\nmember 1 crashes after insert.');
 });
 
-test.each(['handlerTimeoutMs', 'handlerMsMax'])(
-  'checkConsumer() throws a timeout error for a handler that hangs longer than %s',
-  async (option) => {
-    const check = { handle: () => new Promise(() => {}), effects: () => [], [option]: 5 };
-    await expect(checkConsumer(check)).rejects.toThrow('the handler timed out after 5 ms on order-1');
-  },
-);
+test('checkConsumer() throws a timeout error for a handler that hangs longer than handlerTimeoutMs', async () => {
+  const check = { handle: () => new Promise(() => {}), effects: () => [], handlerTimeoutMs: 5 };
+  await expect(checkConsumer(check)).rejects.toThrow('the handler timed out after 5 ms on order-1');
+});
 
 /** A correct handler whose store is a set. */
 function idempotent(): ConsumerCheck {
@@ -44,7 +39,7 @@ function idempotent(): ConsumerCheck {
 
 test.each([
   [{ batchSize: 0 }, 'batchSize: expected a positive integer, got 0'],
-  [{ batch: 1.5 }, 'batch: expected a positive integer, got 1.5'],
+  [{ batchSize: 1.5 }, 'batchSize: expected a positive integer, got 1.5'],
   [{ commit: 'auto' }, "commit: expected one of after, before, got 'auto'"],
   [{ runs: Number.NaN }, 'runs: expected a positive integer, got NaN'],
   [{ runs: Number.POSITIVE_INFINITY }, 'runs: expected a positive integer'],
@@ -75,7 +70,7 @@ test('the verdict is inconclusive, and names the runs needed, if runs is too low
 });
 
 test('a duplicate is reported with its crash fault, and as reproduced in 3 of 3 attempts', async () => {
-  const verdict = await checkConsumer({ ...inserting('instrument'), idOf: id });
+  const verdict = await checkConsumer({ ...inserting(), idOf: id });
   expect(verdict).toMatchObject({ faults: [{ at: 2, kind: 'crash' }], reproduced: 3, attempts: 3 });
 });
 
@@ -156,7 +151,7 @@ test('checkConsumer() leaves no timer running, and undoes its patch of node:sqli
   const timers = (): number => process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length;
   const [before, { exec }] = [timers(), DatabaseSync.prototype];
   await checkConsumer(idempotent());
-  await checkConsumer({ ...inserting('instrument'), idOf: id });
+  await checkConsumer({ ...inserting(), idOf: id });
   expect(timers()).toBeLessThanOrEqual(before);
   expect(DatabaseSync.prototype.exec).toBe(exec);
 });

@@ -31,10 +31,6 @@ export interface ConsumerVerdict {
   /** How many of `attempts` runs with these faults failed. */
   readonly reproduced: number;
   readonly attempts: number;
-  /** @deprecated Use `duplicated`. */
-  readonly doubled: readonly string[];
-  /** @deprecated Use `trace`. */
-  readonly story: string;
 }
 
 const RUNS_MIN = 300;
@@ -174,5 +170,5 @@ function verdictOf(
   given: Pick<ConsumerVerdict, 'verdict' | 'trace' | 'runs'> & Partial<ConsumerVerdict>,
 ): ConsumerVerdict {
   const all = { lost: [], duplicated: [], stuck: null, faults: [], reproduced: 0, attempts: 0, ...given };
-  return { ...all, holds: all.verdict === 'pass', doubled: all.duplicated, story: all.trace };
+  return { ...all, holds: all.verdict === 'pass' };
 }

@@ -17,9 +17,6 @@ import { appliesAt, type PlannedFault, type Point } from './plans.ts';
 
 export type { FaultPoints, HandledRecord };
 
-/** @deprecated Use FaultPoints. */
-export type Moments = FaultPoints;
-
 export interface LogEntry {
   readonly record: HandledRecord;
   readonly id: string;
@@ -206,7 +203,6 @@ export class Delivery implements Group {
       step: async (name) =>
         member.pass({ where: name === undefined ? 'in a step' : `at ${name}`, isSync: false, canFail: false }),
       instrument: wrap,
-      through: wrap,
       onExit: (cleanup) => void member.cleanups.push(cleanup),
     };
     let handler: Handler | PromiseLike<Handler> | undefined;

@@ -23,8 +23,6 @@ export interface FaultPoints {
   readonly instrument: <Store extends object>(store: Store) => Store;
   /** Registers cleanup for when this member's process ends, such as closing a connection that a crash would close. */
   readonly onExit: (cleanup: () => unknown) => void;
-  /** @deprecated Use `instrument`. */
-  readonly through: FaultPoints['instrument'];
 }
 
 export type Handler = (record: HandledRecord, faultPoints: FaultPoints) => unknown;

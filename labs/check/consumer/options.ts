@@ -45,12 +45,6 @@ export interface ConsumerCheck {
   readonly faults?: readonly PlannedFault[];
   /** The time limit of one handler call. Default: 10,000. */
   readonly handlerTimeoutMs?: number;
-  /** @deprecated Use `idOf`. */
-  readonly nameOf?: (record: HandledRecord) => string;
-  /** @deprecated Use `batchSize`. */
-  readonly batch?: number;
-  /** @deprecated Use `handlerTimeoutMs`. */
-  readonly handlerMsMax?: number;
 }
 
 type Rule = readonly [expected: string, accepts: (value: unknown) => boolean];
@@ -94,11 +88,7 @@ const RULES: Readonly<Record<keyof ConsumerCheck, Rule>> = {
       arrayOf<PlannedFault>(value, (each) => isKind(each?.kind) && Number.isInteger(each!.at) && each!.at! >= 0),
   ],
   handlerTimeoutMs: DURATION,
-  nameOf: FUNCTION,
-  batch: POSITIVE,
-  handlerMsMax: DURATION,
 };
-const DEPRECATED = ['nameOf', 'batch', 'handlerMsMax'];
 
 export function invalid(option: string, expected: string, value: unknown): TypeError {
   const text = inspect(value, { breakLength: Number.POSITIVE_INFINITY, maxArrayLength: 5, maxStringLength: 60 });
@@ -110,7 +100,7 @@ export function validate(check: ConsumerCheck): void {
   if (typeof check !== 'object' || check === null) throw invalid('checkConsumer', 'an object with options', check);
   for (const [name, value] of Object.entries(check)) {
     if (!Object.hasOwn(RULES, name)) {
-      const known = Object.keys(RULES).filter((each) => !DEPRECATED.includes(each));
+      const known = Object.keys(RULES);
       throw new TypeError(`checkConsumer: unknown option "${name}"; expected one of ${known.join(', ')}`);
     }
     const [expected, accepts] = RULES[name as keyof ConsumerCheck];

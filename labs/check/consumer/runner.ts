@@ -37,8 +37,8 @@ export class Runner {
 
   constructor(check: ConsumerCheck) {
     this.#check = check;
-    this.#idOf = check.idOf ?? check.nameOf ?? (({ value }) => value);
-    this.#batchSize = check.batchSize ?? check.batch ?? 2;
+    this.#idOf = check.idOf ?? (({ value }) => value);
+    this.#batchSize = check.batchSize ?? 2;
     this.#entries = this.#entriesOf(check.records ?? defaultRecords(0), 0);
   }
 
@@ -79,7 +79,7 @@ export class Runner {
     const blockedMs = faults.some(({ kind }) => kind === 'delay')
       ? BLOCKED.factor * this.#callMs[this.#callMs.length >> 1]! + BLOCKED.heldCallMs
       : BLOCKED.factor * this.#callMs.at(-1)! + BLOCKED.pausedMemberMs;
-    const handlerTimeoutMs = this.#check.handlerTimeoutMs ?? this.#check.handlerMsMax ?? HANDLER_TIMEOUT_MS;
+    const handlerTimeoutMs = this.#check.handlerTimeoutMs ?? HANDLER_TIMEOUT_MS;
     const options = { createHandler, commit, handlerTimeoutMs, blockedMs, batchSize: this.#batchSize };
     const delivery = new Delivery({ ...options, ...this.#learned, entries: this.#entries }, faults);
     this.#runs++;

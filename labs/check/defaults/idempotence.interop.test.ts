@@ -1,6 +1,8 @@
 // The evidence for our advice on `idempotent: true` in kafkajs and @platformatic/kafka. If an upgrade of a client fails
 // one of these tests, update `clients.ts`, `page.ts`, `../service/brokers/kafka/` and the study guide.
-import { Consumer, realPorts, stringDeserializer } from '@mqlab/core';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { stringDeserializer } from '@mqlab/core/client/producer/serializers.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { Producer, stringSerializers } from '@platformatic/kafka';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';

@@ -1,6 +1,7 @@
 // Renders the manual page from the recorded checks.
 import type { ViolationKind } from '../harness/run-check.ts';
-import { FAULT_KINDS, type FaultKind } from '../service/deprecated/fault.ts';
+import { kafka } from '../service/brokers/kafka/definition.ts';
+import { FAULTS, type FaultKind, kindsOn } from '../service/faults/list.ts';
 import { policyText } from '../service/report/wording.ts';
 import type { Role } from './clients.ts';
 import { renderWorkers } from './frameworks/page.ts';
@@ -132,7 +133,7 @@ ${retries(rows)}
 
 ${table(
   ['Fault', 'What happens'],
-  faultKinds(rows).map((kind) => [`\`${kind}\``, FAULT_KINDS[kind]]),
+  faultKinds(rows).map((kind) => [`\`${kind}\``, FAULTS[kind].description]),
 )}
 
 ### Limits
@@ -164,5 +165,5 @@ It needs a checkout, Python 3, Go, a JDK, Maven, curl, PostgreSQL and RabbitMQ. 
 function faultKinds(rows: readonly RecordedRow[]): FaultKind[] {
   const checks = rows.flatMap(({ defaults, withChange }) => [...defaults, ...(withChange ? [withChange] : [])]);
   const seen = new Set(checks.flatMap(({ violations }) => violations.map(({ fault }) => fault.split('@')[0])));
-  return (Object.keys(FAULT_KINDS) as FaultKind[]).filter((kind) => seen.has(kind));
+  return kindsOn(kafka).filter((kind) => seen.has(kind));
 }

@@ -24,8 +24,8 @@ const FAMILIES: Readonly<Record<string, Family>> = {
     home: /^brokers\/(kafka\/|rabbitmq\/|list\.ts)/,
     exceptions: [
       {
-        why: 'A released import, or an example is for one broker',
-        files: /^(deprecated|example)\//,
+        why: 'An example is for one broker',
+        files: /^example\//,
       },
       {
         why: 'The gate must know the address of every broker, whichever one a check uses',
@@ -86,11 +86,6 @@ const FAMILIES: Readonly<Record<string, Family>> = {
         why: "Spring Boot's configuration is read and overridden before any framework is recognized",
         files: /^discovery\/|^setup\/compose|^(brokers|stores)\/(\w+\/)?definition/,
         text: /spring/gi,
-      },
-      {
-        why: 'A released function and class have a flag for Spring',
-        files: /^report\/clients|^rig\/rig\./,
-        text: /'spring'|isSpring/g,
       },
     ],
   },

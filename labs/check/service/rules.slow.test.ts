@@ -1,7 +1,8 @@
 // The rules, the lasting faults and the random plans, each on a simulated service whose bug needs it.
 import { expect, test } from 'vitest';
 import { checkBehaviors } from '../test/simulation/behaviors.ts';
-import { FAULT_KINDS } from './deprecated/fault.ts';
+import { kafka } from './brokers/kafka/definition.ts';
+import { kindsOn } from './faults/list.ts';
 import type { ServiceCheck } from './options.ts';
 
 test.for([
@@ -16,7 +17,7 @@ test.for([
 
 test('a service that skips an unparsable record then gets a tombstone', async () => {
   // If it were named, it would be listed from the start.
-  const others = Object.keys(FAULT_KINDS).filter((kind) => kind !== 'poison' && kind !== 'tombstone');
+  const others = kindsOn(kafka).filter((kind) => kind !== 'poison' && kind !== 'tombstone');
   const faults = others.map((kind) => `-${kind}`).join();
   const { runs } = await checkBehaviors('http idempotent skip-poison', { faults });
   expect(runs.map(({ kind, outcome }) => `${kind} ${outcome}`)).toEqual(['poison pass', 'tombstone pass']);

@@ -4,6 +4,7 @@ import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { describe, expect, test } from 'vitest';
 import { freePorts } from '../../../core/local-cluster/free-ports.ts';
 import { checkService } from './check-service.ts';
+import { fixOf } from './report/advice.ts';
 import { clientOf } from './report/clients.ts';
 import { QUESTIONS } from './report/diagnosis.ts';
 import { requestLabel } from './rig/request-label.ts';
@@ -73,9 +74,11 @@ test('requestLabel() summarizes HTTP, Redis and PostgreSQL requests, without HTT
 });
 
 test('clientOf() identifies the Kafka client by its software name rather than its client id, or returns null', () => {
-  expect(clientOf(new Set(['kafkajs', 'software kgo v1.2.0']), false)?.title).toBe('franz-go v1.2.0');
-  expect(clientOf(new Set(['software apache-kafka-java 4.3.1']), true)?.commit).toContain('@KafkaListener');
-  expect(clientOf(new Set(['billing']), false)).toBeNull();
+  expect(clientOf(new Set(['kafkajs', 'software kgo v1.2.0']))?.title).toBe('franz-go v1.2.0');
+  expect(fixOf('auto-commit', clientOf(new Set(['software apache-kafka-java 4.3.1']), 'spring')?.name)).toContain(
+    '@KafkaListener',
+  );
+  expect(clientOf(new Set(['billing']))).toBeNull();
 });
 
 test('every diagnosis links to a question of the study guide', () => {

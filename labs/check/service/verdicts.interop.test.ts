@@ -10,18 +10,9 @@ import { describe, test } from 'vitest';
 import { freePorts } from '../../../core/local-cluster/free-ports.ts';
 import { startBroker } from '../../../core/testing/test-cluster.ts';
 import { Admin, Producer } from '../../package/clients.ts';
+import { kafka } from './brokers/kafka/definition.ts';
 import { checkService } from './check-service.ts';
-import { FAULT_KINDS } from './deprecated/fault.ts';
-import { judge } from './deprecated/judge.ts';
-import { SCRIPTS } from './deprecated/scripts.ts';
-import { enumerate } from './plan/enumerate.ts';
-import { diagnose } from './report/diagnosis.ts';
-import { storyOf } from './report/story.ts';
-import { Rig } from './rig/rig.ts';
-import { baseline } from './run/baseline.ts';
-import { run } from './run/run.ts';
-import { FaultSearch } from './search/search.ts';
-import { settingsOf } from './setup/settings.ts';
+import { kindsOn } from './faults/list.ts';
 import { optionsFor } from './test/checks.ts';
 import { expectPass } from './test/verdicts.ts';
 
@@ -57,7 +48,7 @@ describe.concurrent('checkService', () => {
   });
 
   test('warns about a poison message, an added partition and auto.offset.reset=latest, and fails instead with strict: true', async (context) => {
-    const faults = Object.keys(FAULT_KINDS).filter((kind) => !/poison|partition|slow/.test(kind));
+    const faults = kindsOn(kafka).filter((kind) => !/poison|partition|slow/.test(kind));
     const options = optionsFor(context, 'http idempotent latest', { faults: faults.map((kind) => `-${kind}`) });
     const { verdict, warnings } = await checkService(options);
     context
@@ -68,7 +59,7 @@ describe.concurrent('checkService', () => {
   });
 
   test('a loss after an error that the client does not retry fails the check, and an exit passes', async (context) => {
-    const faults = Object.keys(FAULT_KINDS).flatMap((kind) => (kind === 'denied' ? [] : `-${kind}`));
+    const faults = kindsOn(kafka).flatMap((kind) => (kind === 'denied' ? [] : `-${kind}`));
     const skipping = await checkService(optionsFor(context, 'http idempotent skip-on-error', { faults }));
     context.expect(skipping).toMatchObject({ verdict: 'fail', violations: [{ kind: 'lost' }] });
     const exiting = await checkService(optionsFor(context, 'http idempotent', { faults }));
@@ -104,26 +95,6 @@ describe.concurrent('checkService', () => {
       context.expect(violations).toMatchObject([{ fault }]);
     },
   );
-
-  test('the fault search functions that release 3f08882 exposed as deep imports still find and diagnose a duplicate', async (context) => {
-    const search = new FaultSearch(await Rig.open(settingsOf(optionsFor(context, 'http', { faults: 'kill-after' }))));
-    context.onTestFinished(() => search.rig.close());
-    await baseline(search);
-    const result = await run(search, enumerate(search).faults[0]!, 6);
-    const [sighting] = judge(search.rig, result.batch, result.settled);
-    context.expect(storyOf(sighting!, result).at(-1)!.text).toMatch(/took effect twice/);
-    context.expect(diagnose({ sighting: sighting!, run: result, search, client: null }).cause).toMatch(/redelivered/);
-    const call = {
-      instance: search.rig.latest!,
-      channel: 'DB',
-      label: '',
-      points: new Map(),
-      protocol: 'http',
-    } as const;
-    const { rig, feed, profile } = search;
-    const moment = { rig, feed, profile, fault: result.fault, call, message: null, afterMs: undefined };
-    context.expect(SCRIPTS['lost-response']!(moment)).toBe('drop-response');
-  });
 
   test('detects a duplicate with a fixed broker port, auto.offset.reset=latest, CSV input and record headers', async (context) => {
     const [port] = await freePorts(1);

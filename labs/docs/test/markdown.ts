@@ -17,7 +17,7 @@ function filesUnder(directory: string): string[] {
 const workspaces: string[] = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')).workspaces;
 export const FILES = ['README.md', ...workspaces.flatMap(filesUnder)];
 /** Without the templates of reports, whose links are checked after rendering. */
-export const PAGES = FILES.filter((path) => path.endsWith('.md') && !/\/(text\.[^/]*|toy\.en\.md)$/.test(path));
+export const PAGES = FILES.filter((path) => path.endsWith('.md') && !/\/text\.[^/]*$/.test(path));
 export const MANUALS = PAGES.filter((path) => path === 'README.md' || /^\w+\/docs\//.test(path));
 
 export const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');

@@ -29,6 +29,3 @@ export async function waitUntil({ clock }: Target, isDone: () => boolean | Promi
   }
   return true;
 }
-
-/** @deprecated Use `waitUntil`. */
-export { waitUntil as whenSo };

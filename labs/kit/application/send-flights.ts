@@ -8,7 +8,7 @@ import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { AdminDriver, OutgoingRecord, ProducerDriver, TransactionalDriver } from '../drivers/driver.ts';
 import type { PlannedRecord } from '../faults/plan.ts';
 import type { RunContext } from '../lab.ts';
-import type { AppProcess, Target } from '../targets/target.ts';
+import type { Target } from '../targets/target.ts';
 import { flightsOf, type PlannedFlight } from './flights.ts';
 import { sendInOrder } from './recorded-send.ts';
 
@@ -37,16 +37,6 @@ export async function freshTopic(
 
 async function whenAllInSync(target: Target, topic: string, partitions: number): Promise<void> {
   for (let partition = 0; partition < partitions; partition++) await whenInSync(target, topic, partition);
-}
-
-/** @deprecated Call `make` directly. Every run starts without topics, also on an external cluster. */
-export async function makeAfresh(
-  _app: AppProcess,
-  _target: Target,
-  _topic: string,
-  make: () => Promise<void>,
-): Promise<void> {
-  return make();
 }
 
 /** Waits until a partition has a leader and a full ISR. */

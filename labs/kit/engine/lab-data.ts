@@ -1,6 +1,5 @@
 /** Assembles the run data that a lab's report is rendered from. */
 
-import { readFile } from 'node:fs/promises';
 import { thisMachine } from '@mqlab/bench/common/measure/machine.ts';
 import { perLanguage } from '@mqlab/reports/language/languages.ts';
 import type { LabRunData } from '@mqlab/reports/run-data.ts';
@@ -60,7 +59,7 @@ export async function labData(
             `This is the counterexample of the scenario "${example.scenario.title}" on target ${example.target}.`,
           ),
         }),
-    text: await readText(lab),
+    text: {},
     machine: thisMachine(),
     versions: versionsOf(lab),
     ...facts,
@@ -81,12 +80,6 @@ function nextCommands({ name, next = [] }: Lab, inputFlags: string): LabRunData[
     question: perLanguage((language) => textIn(language, question)),
     command: `npx mqlab lab run ${name} ${flags}${inputFlags}`,
   }));
-}
-
-async function readText(lab: Lab): Promise<Record<string, string>> {
-  const texts: Record<string, string> = {};
-  for (const [language, url] of Object.entries(lab.text ?? {})) texts[language] = await readFile(url, 'utf8');
-  return texts;
 }
 
 /** The versions of all clients of the lab. A question may name one that did not run. */

@@ -28,9 +28,6 @@ import { SEED_DEFAULT } from './search.ts';
 import { SHRUNK_PLANS } from './shrunk-plans.ts';
 import { scenarioSymptom, skippedFigures, skippedVerdicts, TimedSteps, untilUncaught } from './timed-steps.ts';
 
-/** Re-exported for existing deep imports. */
-export { nameInput };
-
 export interface LabProgress {
   readonly lab: string;
   /** Scenario and target, or `figures`. */

@@ -72,10 +72,9 @@ export function rowsOf(
   const figureFlags = `${profile === 'quick' ? '' : ` --profile ${profile}`} --seed ${seed}${setFlags(parameters)}${flags}`;
   for (const verdict of taken.verdicts ?? []) open.push(figureRow(lab, verdict, seed, figureFlags, figuresHash));
   return open.map((row) => {
-    const known = [...(taken.conclusions ?? []), ...lab.conclusions];
     const { verdict, scope } = concludeRows(
       row.claim,
-      known.find((each) => each.claim === row.claim),
+      lab.conclusions.find((each) => each.claim === row.claim),
       open.filter((other) => other.claim === row.claim),
     );
     return { ...row, claimVerdict: verdict, scope };
@@ -171,9 +170,6 @@ export function fixedRunsOf(lab: Lab, results: readonly ScenarioResult[], flags:
   }
   return runs;
 }
-
-/** @deprecated Use `fixedRunsOf`. */
-export const curesOf = fixedRunsOf;
 
 /** The flags that give another command the same cluster. */
 export function clusterFlags({ bootstrap, commandConfig, topicPrefix }: Environment): string {

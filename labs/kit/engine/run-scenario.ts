@@ -5,7 +5,6 @@
  * error. Real processes start with the plan that the simulator found.
  */
 
-import type { InputOptions } from '@mqlab/bench/common/records-file/input.ts';
 import type { Finding } from '../checkers/finding.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import { type Environment, environmentOf } from '../environment.ts';
@@ -43,8 +42,6 @@ export interface ScenarioSettings extends Environment {
   readonly seed: number;
   readonly runs?: number;
   readonly quickRunsMin?: number;
-  /** An alias of `input`, which takes precedence. */
-  readonly inputOptions?: InputOptions;
   readonly inputName: string;
   readonly workers: number;
   readonly pool?: CampaignPool;
@@ -139,10 +136,10 @@ interface Work {
 type PlannedRun = SeededPlan & PlanRun;
 
 function workOf(scenario: Scenario, settings: ScenarioSettings): Work {
-  const { lab, module, target, client, profile, seed, pool, inputOptions } = settings;
+  const { lab, module, target, client, profile, seed, pool } = settings;
   const runs = settings.runs ?? scenario.runs?.[profile]?.[target] ?? RUNS_DEFAULT[profile][target];
   const isQuickSearch = profile === 'quick' && target === 'sim' && settings.runs === undefined;
-  const environment = environmentOf({ input: inputOptions, ...settings });
+  const environment = environmentOf(settings);
   const task: CampaignTask = { ...environment, module, scenario: scenario.id, target, client, seed };
   return {
     scenario,

@@ -26,7 +26,7 @@ function settings(more: Partial<ScenarioSettings> = {}): ScenarioSettings {
     profile: 'quick',
     seed: 7,
     runs: 60,
-    inputOptions: { recordsMax: 1 },
+    input: { recordsMax: 1 },
     inputName: nameInput(input),
     options: {},
     workers: 1,

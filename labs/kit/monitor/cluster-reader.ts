@@ -14,7 +14,7 @@ import type {
 import { describeQuorum } from '@mqlab/core/client/admin/cluster.ts';
 import { type ItemResults, isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { countRecords, type RecordCount } from '@mqlab/core/client/admin/record-counts.ts';
-import { askMetadata, topicsIn } from '@mqlab/core/client/admin/topics.ts';
+import { fetchMetadata, topicsIn } from '@mqlab/core/client/admin/topics.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
@@ -50,7 +50,7 @@ export class ClusterReader {
 
   async topics(): Promise<Topics> {
     const { calls } = this.#admin;
-    const ask = () => askMetadata(calls, null);
+    const ask = () => fetchMetadata(calls, null);
     return this.#good(topicsIn(calls, await calls.retrying('metadata', ask, TIMEOUT_MS)));
   }
 

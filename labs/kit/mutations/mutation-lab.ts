@@ -105,6 +105,5 @@ export const lab: Lab = {
     }),
   ],
   conclusions: [{ claim: 'C32', verdict: 'confirmed', scope: 'for a mutation' }],
-  text: {},
   limits: [],
 };

@@ -13,7 +13,7 @@ import type { SimProcess } from '@mqlab/core/ports/sim/process.ts';
 import { runAs } from '@mqlab/core/ports/sim/run-as.ts';
 import { SimWorld } from '@mqlab/core/ports/sim/world.ts';
 import { BROKER_PORT, SimCluster } from '@mqlab/core/sim-cluster/sim-cluster.ts';
-import { SimNode } from '@mqlab/core/sim-cluster/sim-node.ts';
+import type { SimNode } from '@mqlab/core/sim-cluster/sim-node.ts';
 import type { StartNode } from '@mqlab/core/sim-cluster/start-node.ts';
 import type { ClientDriver, ClientName } from '../drivers/driver.ts';
 import { mqlabDriver } from '../drivers/mqlab-driver.ts';
@@ -28,10 +28,6 @@ import type {
   Target,
   TargetSettings,
 } from './target.ts';
-
-/** Old deep imports of these names resolve to this file. */
-export { ClusterInvariants } from '@mqlab/core/sim-cluster/cluster-invariants.ts';
-export { SimNode };
 
 const START_MS_MAX = 60_000;
 

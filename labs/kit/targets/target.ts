@@ -60,8 +60,6 @@ export interface ClusterWishes {
 
 export interface TargetSettings extends ClusterWishes, Omit<Environment, 'input'> {
   readonly seed: number;
-  /** @deprecated It has no effect: every target offers the same faults to all clients. */
-  readonly client?: ClientName;
   /** sim: whether a power loss discards a random part of the unflushed data (the default) or all of it. */
   readonly powerCutTakes?: 'a part' | 'everything';
   /** sim: the normal latency of every link. */

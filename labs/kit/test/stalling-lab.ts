@@ -44,7 +44,6 @@ function troubled(scenario: Scenario): Scenario {
 export const lab: Lab & { readonly troubles: typeof troubles } = {
   ...toy,
   troubles,
-  text: {},
   scenarios: toy.scenarios.map(troubled),
   observe: async () => nextTrouble('observe'),
   figures: (context) => {

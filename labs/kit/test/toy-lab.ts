@@ -97,7 +97,6 @@ export const lab: Lab = {
   claims: ['C66'],
   scenarios: [scenario('before'), scenario('after')],
   conclusions: [{ claim: 'C66', verdict: 'confirmed', scope: 'for a toy' }],
-  text: { en: new URL('./toy.en.md', import.meta.url) },
   simulate: async ({ seed, input }) => ({ seed, records: input.length }),
   figures: async ({ simulated }) => {
     const { seed, records } = simulated as { readonly seed: number; readonly records: number };

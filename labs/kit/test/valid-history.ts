@@ -151,6 +151,3 @@ export function playFaultlessly(steps: readonly Step[]): History {
   });
   return { operations: history.operations, overflowed: false };
 }
-
-/** @deprecated Use emptyHistory. */
-export const handwritten = emptyHistory;

@@ -5,7 +5,10 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Admin, Consumer, Producer, realPorts } from '@mqlab/core';
+import { Admin } from '@mqlab/core/client/admin/admin.ts';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { onArm64, underWine } from './test/systems.ts';
 import { addressOf, outputOf, useSystem } from './test/use-system.ts';

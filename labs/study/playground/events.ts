@@ -34,6 +34,3 @@ export function eventOf({ time, process, phase, error, data }: Operation): PlayE
       return null;
   }
 }
-
-/** @deprecated Use `eventOf`. */
-export const toldOf = eventOf;

@@ -51,6 +51,3 @@ export function changeTopic(
     await admin.close();
   });
 }
-
-/** @deprecated Use `createTopic`. */
-export const makeTopic = createTopic;

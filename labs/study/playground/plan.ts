@@ -139,6 +139,3 @@ export function checkCommand(command: Command): void {
     }
   }
 }
-
-/** @deprecated Use `ACTIONS`. */
-export const DEEDS = ACTIONS;

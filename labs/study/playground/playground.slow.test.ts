@@ -1,5 +1,5 @@
-import { loadQuestions } from '@mqlab/reports/index.ts';
 import { loadPlayground } from '@mqlab/reports/page/playground-html.ts';
+import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { afterEach, expect, test } from 'vitest';
 import { historyHash } from '../../kit/history/history-text.ts';
 import { GOAL_NAMES } from './goals.ts';

@@ -209,6 +209,3 @@ function commonStart(before: readonly RecordSnapshot[], now: readonly RecordSnap
 function valuesOf(records: readonly RecordSnapshot[]): string[] {
   return records.map(({ value }) => value);
 }
-
-/** @deprecated Use `ReplicaTracker`. */
-export const ClusterWatch = ReplicaTracker;

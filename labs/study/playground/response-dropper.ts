@@ -67,6 +67,3 @@ export function* framesOf(data: Buffer): Generator<Buffer> {
     at = end;
   }
 }
-
-/** @deprecated Use `ResponseDropper`. */
-export const LostAnswers = ResponseDropper;

@@ -6,8 +6,8 @@ import { questionProblems, wordsMax } from '@mqlab/reports/study/check-question.
 import { commonClaimsOf } from '@mqlab/reports/study/common-claims.ts';
 import { countWords } from '@mqlab/reports/study/count-words.ts';
 import { referencesOf } from '@mqlab/reports/study/fill.ts';
-import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
-import { labsOf, visibleWords } from '@mqlab/reports/study/question-markdown.ts';
+import { labsOf, loadQuestions } from '@mqlab/reports/study/load-questions.ts';
+import { visibleWords } from '@mqlab/reports/study/question-markdown.ts';
 import { loadReference } from '@mqlab/reports/study/reference.ts';
 import { ownStory, reportOutlines } from '@mqlab/reports/study/report-outlines.ts';
 import { cardsOf, flashCards, studyFiles } from '@mqlab/reports/study-site.ts';

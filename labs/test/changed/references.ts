@@ -67,7 +67,7 @@ export function referencesOf(path: string, source: string, tree: Tree): Referenc
 /** A path is relative to the file or to the repository. */
 function candidatesOf(name: string, own: string, knowsItsPlace: boolean): string[] {
   if (name === '' || name.startsWith('/')) return [];
-  const [, workspace, rest = '/index.ts'] = /^@mqlab\/(\w+)(\/.*)?$/.exec(name) ?? [];
+  const [, workspace, rest = ''] = /^@mqlab\/(\w+)(\/.*)?$/.exec(name) ?? [];
   if (workspace !== undefined) return [`${workspace}${rest}`.replace(/\/$/, '')];
   const isPath = /\w[./]\w/.test(name);
   return [...(knowsItsPlace || isPath ? [posix.join(own, name)] : []), ...(isPath ? [name] : [])].map((each) =>

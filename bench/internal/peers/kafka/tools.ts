@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
-import { type Payload, randomTextPayload, valuesOf } from '../../../common/workload/payload.ts';
+import { type Payload, valuesOf } from '../../../common/workload/payload.ts';
 import { kafkaClasspath } from './classpath.ts';
 import { propertiesText } from './node.ts';
 import { ToolJvm } from './tool-jvm.ts';
@@ -195,17 +195,3 @@ export function parseEndToEndLatency(output: string): EndToEndLatency {
   if (found === null) throw new Error(`EndToEndLatency printed no percentiles: ${output.slice(-500)}`);
   return { p50Ms: Number(found[1]), p99Ms: Number(found[2]), p999Ms: Number(found[3]) };
 }
-
-type RunOfRecords = Omit<ToolRun, 'settings'> & { readonly recordBytes: number };
-
-/** @deprecated Use KafkaTools. */
-export const producerPerformance = (run: RunOfRecords & ToolRun): Promise<ProducerPerformance> =>
-  withKafkaTools((tools) => tools.produce(run, randomTextPayload(run.recordBytes, 1)));
-
-/** @deprecated Use KafkaTools. */
-export const consumerPerformance = (run: Omit<ToolRun, 'settings'>): Promise<ConsumerPerformance> =>
-  withKafkaTools((tools) => tools.consume({ ...run, settings: {} }));
-
-/** @deprecated Use KafkaTools. */
-export const endToEndLatency = (run: RunOfRecords): Promise<EndToEndLatency> =>
-  withKafkaTools((tools) => tools.endToEnd(run, run.recordBytes));

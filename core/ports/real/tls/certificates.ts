@@ -147,9 +147,3 @@ function hostName(host: string): pki.GeneralName {
   const valueHex = new Uint8Array(Buffer.from(bytesFromIP(host), 'latin1'));
   return new pki.GeneralName({ type: IP_ADDRESS, value: new asn1.OctetString({ valueHex }) });
 }
-
-/** @deprecated Use CertificateSpec. */
-export type CertificateWish = CertificateSpec;
-
-/** @deprecated Use KeyAndChain. */
-export type Certified = KeyAndChain;

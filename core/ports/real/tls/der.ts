@@ -94,10 +94,3 @@ export function der(tag: number, ...parts: readonly Buffer[]): Buffer {
 }
 
 export const derOid = (value: string): Buffer => Buffer.from(new ObjectIdentifier({ value }).toBER());
-
-/** @deprecated Use `Integer` of asn1js. Encodes a positive integer of any size. */
-export const derInteger = (bytes: Buffer): Buffer =>
-  Buffer.from(Integer.fromBigInt(BigInt(`0x0${bytes.toString('hex')}`)).toBER());
-
-/** @deprecated Use `Constructed` of asn1js. The tag of `[n]`. */
-export const contextTag = (n: number): number => 0xa0 | n;

@@ -1,12 +1,12 @@
 // Compiles and runs the Java examples of the study guide (`labs/study/questions/*/*.java`). An example is one Java package.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { questionsFolder } from '@mqlab/reports/study/load-questions.ts';
+import { QUESTIONS_DIRECTORY } from '@mqlab/reports/content.ts';
 import { type JavaApplication, type JavaProcess, javaApplication, runJava } from '../java-application.ts';
 
 /** These have other class paths. `labs/check/defaults/rabbitmq/` and `labs/catalog/blocking-queue/` run them. */
 const RUN_ELSEWHERE = /-(?:rabbitmq|blocking-queue)$/;
-const sources = readdirSync(questionsFolder, { withFileTypes: true, recursive: true }).filter(
+const sources = readdirSync(QUESTIONS_DIRECTORY, { withFileTypes: true, recursive: true }).filter(
   ({ name, parentPath }) => name.endsWith('.java') && !RUN_ELSEWHERE.test(parentPath),
 );
 

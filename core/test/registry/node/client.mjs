@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { Consumer, Producer, realPorts } from '@mqlab/core';
+import { Consumer } from '../../../client/consumer/consumer.ts';
+import { Producer } from '../../../client/producer/producer.ts';
+import { realPorts } from '../../../ports/real/ports.ts';
 
 const [packages, bootstrap, url, schemas, descriptors] = process.argv.slice(2);
 const require = createRequire(join(packages, 'package.json'));

@@ -93,18 +93,3 @@ export const UPSERT_ADDING: Strategy = {
     return countIds(rows.flatMap((row) => String(row.flights).split(' ')));
   },
 };
-
-/** @deprecated Use `PAYMENTS`. */
-export const DEPARTURES = PAYMENTS;
-/** @deprecated Use `PAYMENTS_BY_ORDER`. */
-export const DEPARTURES_BY_FLIGHT = PAYMENTS_BY_ORDER;
-/** @deprecated Use `INSERT_PAYMENT`. */
-export const INSERT_DEPARTURE = INSERT_PAYMENT;
-/** @deprecated Use `LOOK_UP_PAYMENT`. */
-export const LOOK_UP_DEPARTURE = LOOK_UP_PAYMENT;
-/** @deprecated Use `UPDATE_PAYMENT`. */
-export const UPDATE_DEPARTURE = UPDATE_PAYMENT;
-/** @deprecated Use `UPSERT_PAYMENT`. */
-export const UPSERT_DEPARTURE = UPSERT_PAYMENT;
-/** @deprecated Use `paymentOf`. */
-export const departureOf = paymentOf;

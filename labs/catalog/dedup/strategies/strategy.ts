@@ -87,10 +87,3 @@ export function countIds(ids: readonly string[]): readonly (readonly [string, nu
   for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1);
   return [...counts].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
 }
-
-/** @deprecated Use `Order`. */
-export type Flight = Order;
-/** @deprecated Use `readOrder`. */
-export const readFlight = readOrder;
-/** @deprecated Use `countPayments`. */
-export const countDepartures = countPayments;

@@ -1,4 +1,6 @@
-import { Admin, Producer, realPorts } from '@mqlab/core';
+import { Admin } from '@mqlab/core/client/admin/admin.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { sampleFrom } from './formats.ts';

@@ -1,6 +1,9 @@
 /** Reads the newest records of a real topic. It joins no group, commits nothing and creates no topic. */
-import { Consumer, type ConsumerRecord, realPorts } from '@mqlab/core';
+
 import { clientSettings, withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import type { ConsumerRecord } from '@mqlab/core/client/consumer/fetched-partition.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { CheckSetupError } from '../result.ts';
 import { type Sample, type SecretFinder, suggestTemplates } from './suggest.ts';
 

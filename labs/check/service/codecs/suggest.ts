@@ -1,5 +1,5 @@
 /** Derives the templates of a check from sampled records. */
-import type { ConsumerRecord } from '@mqlab/core';
+import type { ConsumerRecord } from '@mqlab/core/client/consumer/fetched-partition.ts';
 import { attempt } from '../attempt.ts';
 import { fixedFormatOf } from '../id-formats.ts';
 import { MASK } from '../protocols/masking.ts';

@@ -3,7 +3,8 @@
  * next instance gets the order again. The idempotency key makes that safe. A record that is not an order is logged and
  * skipped, because it would fail again after every restart.
  */
-import { Consumer, realPorts } from '@mqlab/core';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 
 const consumer = new Consumer(realPorts(), {
   'bootstrap.servers': process.env.KAFKA_BOOTSTRAP_SERVERS!,

@@ -4,7 +4,8 @@
  * It has a common bug: the handler starts the charge and does not wait for it. The automatic commit can then store the
  * offset of an order that has not been charged.
  */
-import { Consumer, realPorts } from '@mqlab/core';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 
 const consumer = new Consumer(realPorts(), {
   'bootstrap.servers': process.env.KAFKA_BOOTSTRAP_SERVERS!,

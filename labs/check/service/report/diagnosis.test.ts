@@ -276,7 +276,7 @@ test('the trace shows the result of a held request after the requests of the ins
 test.for(['confluent-kafka-javascript 1.2.0', 'librdkafka 2.8.0'])(
   'a service that uses %s gets the generic auto-commit advice, not that for the Python client',
   (software) => {
-    expect(clientOf(new Set([`software ${software}`]))!.commit).toBe(RULES['auto-commit'][2]);
+    expect(fixOf('auto-commit', clientOf(new Set([`software ${software}`]))!.name)).toBe(RULES['auto-commit'][2]);
   },
 );
 

@@ -6,7 +6,6 @@ import { causeIn } from '../brokers/list.ts';
 import { repeatedByFixOf } from '../brokers/repeats.ts';
 import { ATOMIC } from '../brokers/rules.ts';
 import { ATOMIC as ATOMIC_ZH } from '../brokers/rules.zh.ts';
-import type { Search } from '../faults/profile.ts';
 import { groupBy } from '../group-by.ts';
 import { avoidableCauseOf } from '../judge/avoidable.ts';
 import { type Cause, type EffectCause, isTopic } from '../judge/cause.ts';
@@ -20,10 +19,7 @@ import { type Sighting, sightingsFrom } from '../judge/sightings.ts';
 import { strayCommitsOf } from '../judge/stray-commits.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import type { Violation } from '../result.ts';
-import { scenarioFor } from '../run/case.ts';
-import type { Run } from '../run/run.ts';
 import { fixOf, idempotenceOf, RULES, ruleOf } from './advice.ts';
-import type { Client } from './clients.ts';
 import { mailFixOf } from './mail-advice.ts';
 import { about, cautionFor, remediesFor } from './remedies.ts';
 
@@ -38,20 +34,6 @@ const WITHOUT_OFFSET: readonly Cause[] = ['stray-commits', 'resumed-late'];
 const COMMITS_MAX = 4;
 
 type Diagnosis = Pick<Violation, 'cause' | 'causeId' | 'fix'> & { readonly question: string };
-
-interface Evidence {
-  readonly sighting: Sighting;
-  readonly run: Run;
-  readonly search: Search;
-  readonly client: Client | null;
-}
-
-/** Also accepts a sighting whose history has no scenario. */
-export function diagnose({ sighting, run, search, client }: Evidence): Diagnosis {
-  const { history } = sighting;
-  const added = history.some(({ type }) => type === 'scenario') ? [] : [scenarioFor(search, run.fault)];
-  return diagnosisOf({ ...sighting, history: [...history, ...added] }, client?.name);
-}
 
 /** The first violation of a kind also explains the effects that no violation of that kind shows. */
 export function untoldBeside(

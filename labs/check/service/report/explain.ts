@@ -47,7 +47,7 @@ export function explained(
     ...(isAmbiguous(sighting) && { isAmbiguous: true }),
     ...(hasWrongValue(sighting) && { hasWrongValue: true }),
     fault,
-    story: storyOf(sighting, undefined, telling),
+    story: storyOf(sighting, telling),
     effect: sighting.finding.effect,
     effects: sighting.findings.flatMap(({ effect }) => effect ?? []),
     ...(warning && { warning }),

@@ -3,10 +3,9 @@ import { escapeXml } from '@mqlab/reports/escape.ts';
 import type { ServiceResult, TriedFault, Violation } from '../result.ts';
 import { acceptanceLines } from './acceptance.ts';
 import { gapLines } from './opening.ts';
-import { completed, limitsLine, unjudgedLines, violationLine } from './wording.ts';
+import { limitsLine, unjudgedLines, violationLine } from './wording.ts';
 
-export function junitOf(given: ServiceResult): string {
-  const result = completed(given);
+export function junitOf(result: ServiceResult): string {
   const { runs, violations, service, verdict, reason } = result;
   const testCase = (name: string, seconds: number, body: string): string =>
     `    <testcase classname="${escapeXml(service)}" name="${escapeXml(name)}" time="${seconds}"${body === '' ? '/>' : `>${body}</testcase>`}`;

@@ -178,7 +178,7 @@ test.for(FACT_TYPES)('the Chinese sentence of the fact %s has every value of the
 test('storyNames replaces the names of effects and dependencies, but not the text of a request', () => {
   const [sighting] = sightingsIn(kept('hand-off').runs[0]!.events);
   const storyNames = { downstream: 'the API', [sighting!.finding.effect!]: 'the calls to the API', POST: 'no' };
-  const story = storyOf(sighting!, undefined, { storyNames });
+  const story = storyOf(sighting!, { storyNames });
   expect(story[1]).toMatchObject({ text: 'It sent "POST /charges" to the API (no response).', to: 'API' });
   expect(story.at(-1)!.text).toMatch(/^order-\d+ never appeared in the calls to the API\.$/);
 });

@@ -7,18 +7,19 @@ import { resultWith } from './test/results.ts';
 import { headline, limitsLine } from './wording.ts';
 
 const step = (text: string, to: string) => ({ text, from: 'Instance 1', to, label: text, isFault: false });
-/** Has only the fields of release 3f08882. */
-const RELEASED = {
+const FAILED = {
   verdict: 'fail',
   violations: [
     {
       ...{ kind: 'lost', ids: ['order-1'], fault: 'kill-before@DB#1', reproduced: 3, attempts: 3, messages: 1 },
-      ...{ replay: 'mqc1.0.x', cause: 'A cause.', fix: 'A fix.', question: 'lost' },
+      ...{ replay: 'mqc1.0.x', cause: 'A cause.', fix: 'A fix.', question: 'lost', log: [] },
       story: [step('It sent a request.', 'SPRING_DATASOURCE_URL_OF_THE_LEDGER')],
     },
   ],
   ...{ faults: { tried: 1, total: 2 }, seconds: 1, service: 'billing.py', expect: 'exactly-once', ordered: false },
   ...{ client: null, reason: null, runs: [], points: {}, outOfReach: [], starts: 2 },
+  ...{ warnings: [], deadLetters: 0, effects: [], commands: [], discovered: [] },
+  limits: { outageSeconds: 0, backlogMessages: 0, lateSeconds: 0 },
   time: { startup: 0, faults: 0, other: 1 },
 } as unknown as ServiceResult;
 
@@ -28,29 +29,29 @@ const outputsOf = (result: ServiceResult) => [
   ...reportFiles(result, 'check').values(),
 ];
 
-test('a result with only the fields of release 3f08882 renders as terminal text, JUnit, Markdown, HTML and SVG', () => {
-  for (const text of outputsOf(RELEASED)) expect(text).toContain('billing.py lost order-1');
+test('a failed result renders as terminal text, JUnit, Markdown, HTML and SVG', () => {
+  for (const text of outputsOf(FAILED)) expect(text).toContain('billing.py lost order-1');
 });
 
 test('the SVG sequence diagram does not truncate a long dependency name', () => {
-  expect(reportFiles(RELEASED, 'check').get('check-lost.svg')).toContain('>SPRING_DATASOURCE_URL_OF_THE_LEDGER<');
+  expect(reportFiles(FAILED, 'check').get('check-lost.svg')).toContain('>SPRING_DATASOURCE_URL_OF_THE_LEDGER<');
 });
 
 test('the guarantee table says "Per sequence" if each entity gets several messages', () => {
   const effects = [{ name: 'orders', perMessage: '+3', expected: 'exactly-once', observed: 'exactly once' }] as const;
-  const headerOf = (more: object) => /Effect +(Per \w+)/.exec(outputsOf({ ...RELEASED, effects, ...more })[0]!)?.[1];
+  const headerOf = (more: object) => /Effect +(Per \w+)/.exec(outputsOf({ ...FAILED, effects, ...more })[0]!)?.[1];
   expect([headerOf({}), headerOf({ sequenceLength: 3 })]).toEqual(['Per message', 'Per sequence']);
 });
 
 test('HTML and terminal escape codes in statements, log lines and effect names are escaped in the reports', () => {
   const hostile = '<script>x</script> ``` ]]> \u001b[2J | [a](b)';
   const [terminal, ...files] = outputsOf({
-    ...RELEASED,
+    ...FAILED,
     commands: [hostile],
     points: { 'DB#1': hostile },
     effects: [{ name: hostile, perMessage: hostile, expected: 'exactly-once', observed: hostile }],
     warnings: [{ kind: 'poison', text: hostile, fix: '' }],
-    violations: [{ ...RELEASED.violations[0]!, log: [hostile], story: [step(hostile, 'DB')] }],
+    violations: [{ ...FAILED.violations[0]!, log: [hostile], story: [step(hostile, 'DB')] }],
   });
   const [junit, , html, svg] = files;
   for (const text of [terminal, ...files]) expect(text).not.toContain('\u001b');
@@ -59,7 +60,7 @@ test('HTML and terminal escape codes in statements, log lines and effect names a
 });
 
 const WARNED: ServiceResult = {
-  ...RELEASED,
+  ...FAILED,
   violations: [],
   warnings: (['poison', 'old-client'] as const).map((kind) => ({ kind, text: 'A risk.', fix: 'A fix.' })),
   runs: [
@@ -81,13 +82,13 @@ test("the limits do not present the broker's outage as one of a dependency", () 
 
 test('a pass says that it depends on restarts, and a failure does not', () => {
   const sentence = 'The service exited 3 times under faults, and mqlab restarted it.';
-  const [terminal, , markdown] = outputsOf({ ...RELEASED, verdict: 'pass', violations: [], exits: 3 });
+  const [terminal, , markdown] = outputsOf({ ...FAILED, verdict: 'pass', violations: [], exits: 3 });
   for (const text of [terminal, markdown]) expect(text).toContain(sentence);
   for (const more of [{ exits: 3 }, { verdict: 'pass' as const, violations: [], exits: 0 }])
-    expect(outputsOf({ ...RELEASED, ...more }).join()).not.toContain('mqlab restarted it');
+    expect(outputsOf({ ...FAILED, ...more }).join()).not.toContain('mqlab restarted it');
 });
 
-const passWith = (more: object) => ({ ...RELEASED, verdict: 'pass' as const, violations: [], ...more });
+const passWith = (more: object) => ({ ...FAILED, verdict: 'pass' as const, violations: [], ...more });
 
 test.for([
   ['dead-lettered', 1, 0, 'One transient error'],

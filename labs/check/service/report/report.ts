@@ -7,15 +7,14 @@ import { lanesOf } from './lanes.ts';
 import { markdownOf } from './markdown.ts';
 import { outlineOf } from './outline.ts';
 import { pageOf } from './page.ts';
-import { completed, headline, violationLine } from './wording.ts';
+import { headline, violationLine } from './wording.ts';
 
 export function reportPaths(name: string): string[] {
   return [`${name}.md`, `${name}.html`];
 }
 
 /** Returns the content by relative path. */
-export function reportFiles(given: ServiceResult, name: string): Map<string, string> {
-  const result = completed(given);
+export function reportFiles(result: ServiceResult, name: string): Map<string, string> {
   const charts = new Map(result.violations.map((each) => [chartPathOf(name, each, result), diagramOf(result, each)]));
   const blocks = outlineOf(result, [...charts.values()]);
   const title = `${result.verdict.toUpperCase()}: ${headline(result)}`;

@@ -33,8 +33,7 @@ const ANONYMOUS_MAX = 3;
 const DECISIVE = /(^|; )(COMMIT|INSERT|UPDATE|DELETE|MERGE|PUT|PutObject)\b/i;
 const LOG_CHARACTERS_MAX = 240;
 
-/** The second argument is not used, and is accepted for programs written against release 3f08882. */
-export function storyOf(sighting: Sighting, _run?: unknown, telling: Telling = {}): StoryLine[] {
+export function storyOf(sighting: Sighting, telling: Telling = {}): StoryLine[] {
   return storyEndingWith(sighting, telling, (voice) => outcomeOf(sighting, voice));
 }
 

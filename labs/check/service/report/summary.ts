@@ -21,7 +21,6 @@ import { alsoLines, gapLines, whatToDo } from './opening.ts';
 import { outcomeFields } from './other-outcomes.ts';
 import {
   commandName,
-  completed,
   duplicateLines,
   effectColumns,
   effectRows,
@@ -46,8 +45,7 @@ const NAME_WIDTH = 8;
 const ADVICE_WIDTH = 14;
 
 /** @param report The path of the HTML report. */
-export function summaryLines(given: ServiceResult, report: string, isVerbose = false): string[] {
-  const result = completed(given);
+export function summaryLines(result: ServiceResult, report: string, isVerbose = false): string[] {
   const { verdict, violations } = result;
   const isFail = violations.length > 0;
   const step = whatToDo(result);

@@ -21,15 +21,6 @@ const BUSY_ATTEMPTS_MIN = 20;
 /** Twice the rate of Kafka's default `retry.backoff.ms`. */
 const BUSY_PER_SECOND = 20;
 
-/** Adds the fields that a result of release 3f08882 lacks, so that a saved one can still be rendered. */
-export function completed(result: ServiceResult): ServiceResult {
-  const limits = { outageSeconds: 0, backlogMessages: 0, lateSeconds: 0 };
-  const added = { warnings: [], deadLetters: 0, effects: [], limits, commands: [], discovered: [] };
-  return Object.assign(added, result, {
-    violations: result.violations.map((each) => ({ ...each, log: each.log ?? [] })),
-  });
-}
-
 export function violationLine(
   { service, lang = 'en' }: Pick<ServiceResult, 'service' | 'lang'>,
   violation: Omit<Violation, 'replay' | 'messages'>,
@@ -46,8 +37,7 @@ export function violationLine(
   return PHRASES[lang].headline({ service, kind, ...shown, isAmbiguous, hasWrongValue, isFaultless, ...counts });
 }
 
-export function headline(given: ServiceResult): string {
-  const result = completed(given);
+export function headline(result: ServiceResult): string {
   const { service, faults, violations } = result;
   if (violations[0] !== undefined) return violationLine(result, violations[0]);
   if (result.verdict === 'inconclusive' && faults.total === 0 && result.reason) return result.reason;

@@ -5,7 +5,6 @@
  * point, and the interceptors decide what happens to it.
  */
 
-import type { StoreData } from '../../../kit/history/history.ts';
 import { type BrokerName, type BrokerProtocol, COMMIT_APIS, IMPLIED_BROKER } from '../broker-terms.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData, FaultEvent } from '../judge/history.ts';
@@ -98,12 +97,6 @@ export interface Outage {
   affects(instance: Instance): boolean;
   /** When each request or connection failed, and whose it was. For Kafka, only FindCoordinator requests. */
   readonly failures: { readonly instance: Instance; readonly atMs: number }[];
-}
-
-/** @deprecated A history has the `EventData` of `judge/history.ts`. */
-export interface RequestData extends StoreData {
-  readonly to: string;
-  readonly label: string;
 }
 
 /** What the service revealed about itself. */
@@ -223,8 +216,6 @@ export class Conversation {
   /** Publisher confirms reach the service only when this has resolved. */
   confirmDelay: Promise<void> | undefined;
   readonly outages = new Set<Outage>();
-  /** @deprecated Add to `interceptors`. */
-  intercept: Interceptor = () => 'pass';
   /** Turns a record's key or value into text in which ids can be found. */
   decode: (bytes: Buffer) => string = String;
   /** Knows the secrets of the check. */
@@ -436,7 +427,7 @@ export class Conversation {
     }
     if (call.points.size === 0 || !call.instance.isAlive) return 'pass';
     const holds: Promise<void>[] = [];
-    for (const intercept of [...this.interceptors, this.intercept]) {
+    for (const intercept of [...this.interceptors]) {
       const action = call.instance.isAlive ? intercept(call) : 'pass';
       if (action instanceof Promise) holds.push(action);
       else if (action !== 'pass') return action;

@@ -76,19 +76,6 @@ export class Instance {
     return this.#broker.sessionOf(this);
   }
 
-  /** @deprecated These three are in the `session` of an instance on Kafka. */
-  get members(): Map<string, Member> {
-    return Reflect.get(this.session, 'members');
-  }
-
-  get transactionalIds(): Set<string> {
-    return Reflect.get(this.session, 'transactionalIds');
-  }
-
-  onMember(member: Member): void {
-    Reflect.get(this.session, 'onMember').call(this.session, member);
-  }
-
   /** Whether it can take messages. */
   get isReady(): boolean {
     return this.isAlive && !this.isPaused && this.readyAtMs !== null;

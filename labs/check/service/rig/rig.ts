@@ -186,11 +186,6 @@ export class Rig implements Surroundings {
     return this.encoding.registryUrl;
   }
 
-  /** @deprecated Use `framework`. */
-  get isSpring(): boolean {
-    return this.framework === 'spring';
-  }
-
   /** The id of the framework that the service is built on. */
   get framework(): string | undefined {
     const { broker, traits } = this.conversation;
@@ -213,11 +208,6 @@ export class Rig implements Surroundings {
   /** Whether every message has been fetched or committed. */
   get isCaughtUp(): boolean {
     return this.conversation.consumption.isCaughtUp(this.running);
-  }
-
-  /** @deprecated Use `broker`. */
-  get cluster(): unknown {
-    return Reflect.get(this.broker, 'cluster');
   }
 
   supports(capability: Capability): boolean {

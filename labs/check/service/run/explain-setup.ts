@@ -99,14 +99,6 @@ function startProblem(rig: Rig, instance: Instance): Problem {
   return broker.whyNotConsuming?.(service, rig) ?? { text: `${service} connected, but consumed nothing.` };
 }
 
-export async function explainEffects(
-  search: Search,
-  batch: readonly Message[],
-  settled: Settled | null,
-): Promise<string> {
-  return (await effectsError(search, batch, settled)).message;
-}
-
 /** `settled` is null if no `--send` command succeeded. */
 export async function effectsError(
   search: Search,

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { kafka } from '../brokers/kafka/definition.ts';
 import { refusalOf, serverOf } from '../brokers/rabbitmq/address.ts';
 import { ON_QUEUES } from '../brokers/rabbitmq/cause.ts';
-import { FAULT_KINDS } from '../deprecated/fault.ts';
 import { FAULTS, kindsOn } from '../faults/list.ts';
 import type { Cause } from '../judge/cause.ts';
 import { RULES, ruleOf } from '../report/advice.ts';
@@ -36,8 +36,8 @@ test.for([
   expect(run).not.toThrow(/ter2/);
 });
 
-test('the keys of FAULT_KINDS are valid on Kafka, and a kind of the other broker can be left out', () => {
-  const kinds = Object.keys(FAULT_KINDS);
+test('every fault kind of Kafka can be selected, and a kind of the other broker can be left out', () => {
+  const kinds = kindsOn(kafka);
   expect(settingsOf({ command: 'app', topic: 'a', faults: kinds }).faults.selected).toEqual(kinds);
   expect(settingsOf({ ...valid, faults: '-leader-change' }).faults).toEqual(settingsOf(valid).faults);
 });

@@ -13,6 +13,7 @@ test('each job has its number in its addresses, commands, variables and config f
     ...{ env: { A: 'a-{job}', B: `\${job}` }, message: '{"id":"{id}","job":"{job}"}' },
     dependencies: { DB: 'postgres://localhost/shop_{job}', CACHE: 'localhost:700{job}' },
     effects: (job) => [job],
+    seed: (job) => job,
     reset: 'rm effects-{job}',
   });
   expect(second).toMatchObject({
@@ -28,6 +29,7 @@ test('each job has its number in its addresses, commands, variables and config f
     message: '{"id":"{id}","job":"{job}"}',
   });
   expect(await (second!.effects as () => unknown)()).toEqual([2]);
+  expect(await (second!.seed as () => unknown)()).toBe(2);
 });
 
 test('without jobs, {job} is 1 if an address has it, and otherwise the service’s own text', () => {

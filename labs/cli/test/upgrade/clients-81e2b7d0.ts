@@ -1,5 +1,8 @@
-// The clients that wrote and read the data of `mqlab course serve` in release 81e2b7d0. They are never changed.
-import { Consumer, Producer, realPorts, stringDeserializer, stringSerializer } from '@mqlab/core';
+// The clients that wrote and read the data of `mqlab course serve` in release 81e2b7d0.
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import { stringDeserializer, stringSerializer } from '@mqlab/core/client/producer/serializers.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 
 export async function produce(bootstrap: string, ids: readonly number[]): Promise<void> {
   const serializers = { keySerializer: stringSerializer, valueSerializer: stringSerializer };

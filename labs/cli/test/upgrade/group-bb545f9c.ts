@@ -1,10 +1,10 @@
-// The consumer group that `mqlab backlog` of release bb545f9c measured. It is never changed.
-import { Admin, Producer, realPorts } from 'mqlab';
+// The consumer group that `mqlab backlog` of release bb545f9c measured.
+import { Admin, Producer } from 'mqlab';
 
 /** Leaves the group `billing` without members, 300 records behind. Half of the records have one key. */
 export async function createLaggingGroup(bootstrapServers: string): Promise<void> {
   const settings = { 'bootstrap.servers': bootstrapServers };
-  const [admin, producer] = [new Admin(realPorts(), settings), new Producer(realPorts(), settings)];
+  const [admin, producer] = [new Admin(settings), new Producer(settings)];
   await admin.createTopics([{ name: 'orders', configs: { 'retention.ms': '86400000' } }]);
   await Promise.all(
     Array.from({ length: 400 }, (_, at) =>

@@ -1,4 +1,4 @@
-// The histories, config files, replay tokens, courses and programs of release 81e2b7d0 still work.
+// The histories, config files, replay tokens and courses of release 81e2b7d0 still work.
 // core/test/upgrade/README.md describes the fixtures.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -6,7 +6,6 @@ import { checkService } from '../../../check/service/check-service.ts';
 import { optionsOf } from '../../check-options.ts';
 import { decisionsOf, missingFields } from './fields.ts';
 import { at, copyOf, expectSameGrades, mqlab, read } from './fixtures.ts';
-import { gateInJobs } from './program-81e2b7d0.ts';
 
 const cwd = at('check-81e2b7d0');
 
@@ -28,18 +27,6 @@ test('an mqlab.yaml gives the same options, and a replay token reproduces its vi
   const result = await checkService({ ...options, replay });
   expect(result).toMatchObject({ isReplay: true, violations: [{ kind, fault, causeId }] });
   expect(missingFields(released, result)).toEqual([]);
-});
-
-test('a program that calls checkService with jobs and a task gets the same result', async () => {
-  expect(await gateInJobs(cwd)).toEqual({
-    verdict: 'pass',
-    jobs: 2,
-    seeded: [1, 2],
-    accepted: ['duplicated: occurred'],
-    excludesOutage: true,
-    hasGaps: true,
-    hasUptime: true,
-  });
 });
 
 test('a course in Node gets the same grades', (context) => expectSameGrades('81e2b7d0', 'node', context));

@@ -1,16 +1,14 @@
-// The histories, captured config files, courses, backlog scripts and programs of release bb545f9c still work.
+// The histories, captured config files, courses and backlog scripts of release bb545f9c still work.
 // core/test/upgrade/README.md describes the fixtures.
 import { join } from 'node:path';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { afterEach, expect, test, vi } from 'vitest';
 import { checkService } from '../../../check/service/check-service.ts';
-import { directoryFor } from '../../../check/service/test/checks.ts';
 import { optionsOf } from '../../check-options.ts';
 import { answerOf } from '../backlog.ts';
 import { decisionsOf, missingFields } from './fields.ts';
 import { at, courseOf, expectSameGrades, mqlab, read } from './fixtures.ts';
 import { createLaggingGroup } from './group-bb545f9c.ts';
-import { checkExistingStock } from './program-bb545f9c.ts';
 
 const cwd = at('check-bb545f9c');
 afterEach(() => void vi.unstubAllEnvs());
@@ -32,26 +30,6 @@ test('a captured mqlab.yaml sends its message with the secret, and a replay toke
   const result = await checkService({ ...options, replay });
   expect(result).toMatchObject({ isReplay: true, violations: [{ kind, fault, causeId }] });
   expect(missingFields(released, result)).toEqual([]);
-});
-
-test('a program that sets firstOffset and reads existingData gets the same result', async (context) => {
-  expect(await checkExistingStock(cwd, join(directoryFor(context), 'stock.db'))).toMatchObject({
-    verdict: 'fail',
-    stores: 1,
-    unguarded: [],
-    changes: [
-      {
-        name: 'stock',
-        unit: 'row',
-        changed: 1,
-        deleted: 0,
-        columns: ['units'],
-        examples: ['book'],
-        isLowerBound: false,
-      },
-    ],
-    overdue: [],
-  });
 });
 
 test('a course in Node gets the same grades', (context) => expectSameGrades('bb545f9c', 'node', context));

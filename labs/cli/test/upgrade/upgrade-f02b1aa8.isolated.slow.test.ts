@@ -1,4 +1,4 @@
-// The histories, config files, load-test results, exercises and programs of release f02b1aa8 still work.
+// The histories, config files, load-test results and exercises of release f02b1aa8 still work.
 // core/test/upgrade/README.md describes the fixtures.
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
@@ -10,7 +10,6 @@ import { checkService } from '../../../check/service/check-service.ts';
 import { directoryFor } from '../../../check/service/test/checks.ts';
 import { optionsOf } from '../../check-options.ts';
 import { decisionsOf, missingFields } from './fields.ts';
-import { gateBilling } from './program-f02b1aa8.ts';
 
 const cwd = join(import.meta.dirname, 'check-f02b1aa8');
 const read = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
@@ -36,15 +35,6 @@ test('an mqlab.yaml gives the same options, and still accepts its findings', asy
   const [released, result] = [read(join(cwd, 'result.json')), await checkService(options)];
   expect(result).toMatchObject({ verdict: 'pass', accepted: released.accepted });
   expect(missingFields(released, result)).toEqual([]);
-});
-
-test('a program that calls checkService gets the same verdict and the early finding', async () => {
-  expect(await gateBilling(cwd)).toEqual({
-    verdict: 'fail',
-    early: ['duplicated'],
-    accepted: ['poison: not-seen'],
-    unjudged: [],
-  });
 });
 
 test('--measured reads the result of a load test, and calibrates the plan with it', async () => {

@@ -1,4 +1,4 @@
-// The config files, replay tokens, exercises and programs of earlier releases still work.
+// The config files, replay tokens and exercises of earlier releases still work.
 // core/test/upgrade/README.md describes the fixtures.
 import { execFile } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
@@ -10,7 +10,6 @@ import type { ServiceResult } from '../../../check/service/result.ts';
 import { directoryFor } from '../../../check/service/test/checks.ts';
 import { optionsOf } from '../../check-options.ts';
 import { missingFields } from './fields.ts';
-import { checkBilling } from './program-b052cdd.ts';
 
 const cwd = join(import.meta.dirname, 'check-b052cdd');
 const read = (name: string): unknown => JSON.parse(readFileSync(join(cwd, name), 'utf8'));
@@ -30,8 +29,16 @@ test('a replay token of release b052cdd finds its cached options and reproduces 
   expect((await checkService({ ...saved, cwd })).violations).toMatchObject([{ kind, fault }]);
 });
 
-test('a program that calls checkService of release b052cdd gets the same verdict and every field', async () => {
-  const result = await checkBilling(cwd);
+test('the result of a check has the verdict and every field of the JSON result of release b052cdd', async () => {
+  const result = await checkService({
+    command: ['node', 'billing.mjs'],
+    cwd,
+    topic: 'orders',
+    effectsHttp: true,
+    env: { PAYMENTS_URL: '{http}' },
+    expect: 'exactly-once',
+    faults: ['kill-after'],
+  });
   expect(result).toMatchObject({ verdict: 'fail', violations: [{ kind, fault, causeId, effect }] });
   expect(missingFields(released, result)).toEqual([]);
 });

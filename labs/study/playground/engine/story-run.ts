@@ -242,6 +242,3 @@ export async function* playMoments(wish: StoryRequest, loadLab: LoadLab): AsyncG
     yield { moment: isOriginal ? chosen : moment, isOriginal, after, occurrence, held };
   }
 }
-
-/** @deprecated Use `EmptyStoryError`. */
-export const NothingTold = EmptyStoryError;

@@ -3,7 +3,9 @@
  * Usage: node leaking-service.ts FILE, where FILE has a JSON list of the texts to reveal.
  */
 import { readFileSync } from 'node:fs';
-import { Consumer, Producer, realPorts } from '@mqlab/core';
+import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { Producer } from '@mqlab/core/client/producer/producer.ts';
+import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 
 const texts = JSON.parse(readFileSync(process.argv[2]!, 'utf8')) as string[];
 const settings = { 'bootstrap.servers': process.env.KAFKA_BOOTSTRAP_SERVERS! };

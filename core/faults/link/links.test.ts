@@ -1,14 +1,15 @@
 import { afterEach, expect, test } from 'vitest';
+import { addressText } from '../../ports/address.ts';
 import { sleep } from '../../ports/clock.ts';
 import type { Address, Connection, Listener } from '../../ports/network.ts';
 import { realPorts } from '../../ports/real/ports.ts';
-import { AppLink } from './app-link.ts';
+import { Links } from './links.ts';
 
 const ports = realPorts();
-const links: AppLink[] = [];
+const links: Links[] = [];
 const servers: Listener[] = [];
 afterEach(async () => {
-  for (const link of links.splice(0)) await link.close();
+  for (const link of links.splice(0)) link.kill();
   for (const server of servers.splice(0)) await server.close();
 });
 
@@ -24,8 +25,8 @@ async function echo(name: string): Promise<Address> {
   return server.address;
 }
 
-function newLink(): AppLink {
-  const link = new AppLink(ports.network);
+function newLink(): Links {
+  const link = new Links(ports.clock);
   links.push(link);
   return link;
 }
@@ -47,8 +48,8 @@ class EchoClient {
     });
   }
 
-  static async with(link: AppLink, address: Address): Promise<EchoClient> {
-    return new EchoClient(await link.network.connect(address, 2000));
+  static async with(link: Links, address: Address): Promise<EchoClient> {
+    return new EchoClient(link.attach(await ports.network.connect(address, 2000), 'broker', addressText(address)));
   }
 
   write(text: string): void {
@@ -62,25 +63,25 @@ test('a cut link stalls traffic on existing and new connections to that address,
   const [one, other] = [await echo('one'), await echo('other')];
   const link = newLink();
   const toOne = await EchoClient.with(link, one);
-  link.cut('to-app', one);
-  link.cut('to-broker', other);
+  link.cut('to-app', addressText(one));
+  link.cut('to-broker', addressText(other));
   const toOther = await EchoClient.with(link, other);
   toOne.write('a');
   toOther.write('b');
   await sleep(ports.clock, QUIET_MS);
   expect([toOne.received, toOther.received]).toEqual(['', '']);
-  link.heal(one);
+  link.heal(addressText(one));
   await expect.poll(() => toOne.received).toBe('one: a');
   expect(toOther.received).toBe('');
   link.heal();
   await expect.poll(() => toOther.received).toBe('other: b');
 });
 
-test('loseNextAnswer() drops the next response and closes its connection, and other connections keep working', async () => {
+test('dropNextResponse() drops the next response and closes its connection, and other connections keep working', async () => {
   const [one, other] = [await echo('one'), await echo('other')];
   const link = newLink();
   const [toOne, toOther] = [await EchoClient.with(link, one), await EchoClient.with(link, other)];
-  link.loseNextAnswer();
+  link.dropNextResponse();
   toOther.write('b');
   await expect.poll(() => toOther.isClosed).toBe(true);
   toOne.write('a');
@@ -88,13 +89,13 @@ test('loseNextAnswer() drops the next response and closes its connection, and ot
   expect(toOther.received).toBe('');
 });
 
-test('after kill(), a link closes its connections and rejects new ones, while after breakAll() it can reconnect', async () => {
+test('after kill(), a link closes its connections for good, while after breakAll() it can reconnect', async () => {
   const address = await echo('one');
   const [dying, living] = [newLink(), newLink()];
   const [dead, alive] = [await EchoClient.with(dying, address), await EchoClient.with(living, address)];
   dying.kill();
   await expect.poll(() => dead.isClosed).toBe(true);
-  await expect(dying.network.connect(address, 2000)).rejects.toThrow('gone');
+  expect([dying.isKilled, living.isKilled]).toEqual([true, false]);
   alive.write('a');
   await expect.poll(() => alive.received).toBe('one: a');
   living.breakAll();
