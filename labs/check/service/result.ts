@@ -26,8 +26,8 @@ export interface Counts {
 
 export interface Violation {
   readonly kind: ViolationKind;
-  /** One line about it, in the language of `story`. Absent only in a saved result of an earlier release. */
-  readonly headline?: string;
+  /** One line about it, in the language of `story`. */
+  readonly headline: string;
   /** The affected messages of the run that `story` describes. */
   readonly ids: readonly string[];
   /** The number of affected messages, if `ids` has only the first 100 of them. */
@@ -41,7 +41,7 @@ export interface Violation {
   readonly attempts: number;
   /**
    * The same for the controls, which have no fault. One shows it only if the service stays broken after a restart, or if
-   * the violation needs no fault. Absent if the check ended before a control, and in a result of an earlier release.
+   * the violation needs no fault. Absent if the check ended before a control.
    */
   readonly control?: Counts | undefined;
   /** For `lost`: the message has all of its entries, but one has a wrong value. */
@@ -54,8 +54,8 @@ export interface Violation {
   readonly job?: number;
   /** The name of the effect that shows it, or null if it concerns none. */
   readonly effect: string | null;
-  /** Every effect that has a violation of this kind. Absent only in a saved result of an earlier release. */
-  readonly effects?: readonly string[];
+  /** Every effect that has a violation of this kind. */
+  readonly effects: readonly string[];
   /** For `lost` and `stuck`: the kinds of fault under which the check saw each effect's violation. */
   readonly seenUnder?: readonly { readonly effect: string | null; readonly faults: readonly string[] }[];
   /** The warning that it would be without `strict`, or if `faults` did not name its fault. */
@@ -236,8 +236,7 @@ export interface ServiceResult {
   readonly warnings: readonly Warning[];
   /** One for each entry of `accept`. What they cover is in neither `violations` nor `warnings`. */
   readonly accepted?: readonly AcceptResult[];
-  /** Absent only in a saved result of an earlier release. */
-  readonly profile?: 'quick' | 'default';
+  readonly profile: 'quick' | 'default';
   /** The language of the violations' headlines, causes, fixes and stories, if the check had the option `lang`. */
   readonly lang?: 'en' | 'zh' | undefined;
   /** The number of jobs, if there were several. */
@@ -252,16 +251,15 @@ export interface ServiceResult {
   readonly excludedKinds?: readonly string[];
   /** The number of messages that the service committed to a dead-letter topic. */
   readonly deadLetters: number;
-  /** How many of them mqlab had made invalid on purpose. Absent only in a saved result of an earlier release. */
-  readonly badDeadLetters?: number;
+  /** How many of them mqlab had made invalid on purpose. */
+  readonly badDeadLetters: number;
   readonly effects: readonly EffectResult[];
-  /** Everything else that the service writes. Absent only in a saved result of an earlier release. */
-  readonly unjudged?: readonly UnjudgedWrite[];
-  /** Absent only in a saved result of an earlier release. */
-  readonly retries?: readonly RetryPolicy[];
-  /** Absent if mqlab knew of no store with data, and in a saved result of an earlier release. */
+  /** Everything else that the service writes. */
+  readonly unjudged: readonly UnjudgedWrite[];
+  readonly retries: readonly RetryPolicy[];
+  /** Absent if mqlab knew of no store with data. */
   readonly existingData?: ExistingDataResult | undefined;
-  /** Absent only in a saved result of an earlier release. */
+  /** Absent if no service was started. */
   readonly network?: NetworkResult | undefined;
   /** `total` includes the faults that could not be tried. */
   readonly faults: { readonly tried: number; readonly total: number };
@@ -281,8 +279,7 @@ export interface ServiceResult {
     /** How long one batch may take before the consumer loses its partitions. Absent without a consumer group. */
     readonly pollIntervalSeconds?: number;
   };
-  /** Absent only in a saved result of an earlier release. */
-  readonly serviceLimits?: readonly ServiceLimit[];
+  readonly serviceLimits: readonly ServiceLimit[];
   readonly seconds: number;
   /** A short name for the command. */
   readonly service: string;
@@ -292,7 +289,7 @@ export interface ServiceResult {
   readonly discovered: readonly string[];
   readonly expect: Guarantee;
   readonly ordered: boolean;
-  /** With `ordered`: the effects that show no order, such as sums. Absent in earlier releases. */
+  /** With `ordered`: the effects that show no order, such as sums. */
   readonly unordered?: readonly string[];
   /** With a sequence: its number of messages. `perMessage` is then the effect of all of them. */
   readonly sequenceLength?: number;
@@ -317,8 +314,8 @@ export interface ServiceResult {
   readonly points: Readonly<Record<string, string>>;
   /** What the check could not try, and why. */
   readonly outOfReach: readonly string[];
-  /** Those of `outOfReach` that weaken the verdict, such as a wait that was cut short. Absent in earlier releases. */
-  readonly gaps?: readonly string[];
+  /** Those of `outOfReach` that weaken the verdict, such as a wait that was cut short. */
+  readonly gaps: readonly string[];
   /** Seconds spent waiting for instances to start, with a fault in progress, and on everything else. The mean of the jobs. */
   readonly time: {
     readonly startup: number;
@@ -328,8 +325,8 @@ export interface ServiceResult {
     readonly server?: number;
   };
   readonly starts: number;
-  /** How often the service exited without a signal from mqlab. Absent only in a saved result of an earlier release. */
-  readonly exits?: number;
+  /** How often the service exited without a signal from mqlab. */
+  readonly exits: number;
   /** The HTTP requests that did not count, because they repeated an `Idempotency-Key`. Absent if there were none. */
   readonly repeatedKeys?: number;
   /** Absent if every message was processed as the first ones were. */

@@ -5,7 +5,7 @@ import { soak } from './soak.ts';
 const result = (seconds: number, more = {}) =>
   ({
     ...{ verdict: 'pass', reason: null, violations: [], warnings: [], effects: [], unjudged: [], runs: [] },
-    ...{ seconds, starts: 1, deadLetters: 0, faults: { tried: 2, total: 2 } },
+    ...{ seconds, starts: 1, deadLetters: 0, badDeadLetters: 0, serviceLimits: [], faults: { tried: 2, total: 2 } },
     limits: { outageSeconds: 10, lateSeconds: 0 },
     time: { startup: 0, faults: 0, other: seconds },
     ...more,

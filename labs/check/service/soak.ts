@@ -63,10 +63,10 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
     accepted: (a.accepted ?? []).map((each, at) => (b.accepted?.[at]?.status === 'occurred' ? b.accepted[at] : each)),
     warnings: distinct([...a.warnings, ...b.warnings], ({ text }) => text),
     effects: distinct([...a.effects, ...weaker], ({ name }) => name),
-    unjudged: distinct([...a.unjudged!, ...b.unjudged!], ({ name }) => name),
+    unjudged: distinct([...a.unjudged, ...b.unjudged], ({ name }) => name),
     runs: [...a.runs, ...b.runs],
     deadLetters: sum(({ deadLetters }) => deadLetters),
-    badDeadLetters: sum(({ badDeadLetters = 0 }) => badDeadLetters),
+    badDeadLetters: sum(({ badDeadLetters }) => badDeadLetters),
     faults: { tried: sum(({ faults }) => faults.tried), total: sum(({ faults }) => faults.total) },
     limits: {
       ...a.limits,
@@ -78,8 +78,8 @@ function merged(a: ServiceResult, b: ServiceResult): ServiceResult {
       lateSeconds: Math.max(a.limits.lateSeconds, b.limits.lateSeconds),
       soakSeconds: Math.round((a.limits.soakSeconds ?? 0) + b.seconds),
     },
-    serviceLimits: (a.serviceLimits ?? []).map(
-      (own) => b.serviceLimits?.find(({ name, status }) => name === own.name && status === 'crossed') ?? own,
+    serviceLimits: a.serviceLimits.map(
+      (own) => b.serviceLimits.find(({ name, status }) => name === own.name && status === 'crossed') ?? own,
     ),
     seconds: sum(({ seconds }) => seconds),
     starts: sum(({ starts }) => starts),

@@ -104,7 +104,7 @@ export interface Routine {
   readonly isTwoPhase: boolean;
   /** It does its work after it has committed or acknowledged the message. */
   readonly isDeferred: boolean;
-  /** The steps that their service does only before its own commit. Absent in earlier releases. */
+  /** The steps that their service does only before its own commit. Absent in a history of an earlier release. */
   readonly inline?: readonly string[];
   /** Its last step is to send the message to Kafka or over HTTP. */
   readonly endsInOutput: boolean;
@@ -126,7 +126,7 @@ export interface ServiceState {
   readonly tracksOutput: boolean;
   /** When an instance last became ready. With two instances, one may have no partition. */
   readonly readyAtMs: number;
-  /** When the latest fault ended. Absent in earlier releases. */
+  /** When the latest fault ended. Absent in a history of an earlier release. */
   readonly healedAtMs?: number;
 }
 
@@ -181,7 +181,7 @@ export interface Limits {
   readonly held: 'await' | 'leave' | 'ignore';
   /** The service acknowledges each message by itself, so one that stays unacknowledged holds a prefetch slot. */
   readonly awaitsAcknowledgements?: boolean;
-  /** A service that processes later messages gets `lateMs` for the others. Absent in earlier releases. */
+  /** A service that processes later messages gets `lateMs` for the others. Absent in a history of an earlier release. */
   readonly awaitsOvertaken?: boolean;
   /** The totals already lack an earlier message, so they say nothing about this batch. */
   readonly ignoresTotals: boolean;

@@ -58,7 +58,7 @@ export function resultOf(
       ...(retiresGracefully(search) && { isGraceful: true }),
       ...(profile.hasLateWork && { hasLateWork: true }),
     });
-  const violationOf = (confirmed: Confirmed, told: readonly Confirmed[] = []): Violation => {
+  const violationOf = (confirmed: Confirmed, told: readonly Confirmed[] = []): Omit<Violation, 'headline'> => {
     const { run, sighting, reproduced, attempts, control } = confirmed;
     const job =
       jobs.length > 1 && jobs.find(({ examiner }) => [...examiner.found.values()].some((each) => each === confirmed));

@@ -21,7 +21,7 @@ const IDS_MAX = 100;
 const DENIED_FALLBACK =
   'A message is lost if its call keeps failing and the service is not authorized to write to its dead-letter or retry topic.';
 
-export type Explained = Omit<Violation, 'reproduced' | 'attempts' | 'replay' | 'messages'>;
+export type Explained = Omit<Violation, 'headline' | 'reproduced' | 'attempts' | 'replay' | 'messages'>;
 
 /** Stored values stay unmasked until the verdict. A story must not quote them so. */
 export function quotable(sighting: Sighting, { masks }: { readonly masks: Masks }): Sighting {

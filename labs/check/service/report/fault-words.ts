@@ -62,7 +62,7 @@ export function isNarrowed({ runs, excludedKinds = [] }: ServiceResult): boolean
 
 /** Splits what is out of reach and no gap: the faults that were not tried, and what no fault could show. */
 export function outOfReachOf(result: ServiceResult): Record<'faults' | 'blindSpots', string[]> {
-  const { outOfReach, gaps = [], leftOut = [], excludedKinds = [], runs, points } = result;
+  const { outOfReach, gaps, leftOut = [], excludedKinds = [], runs, points } = result;
   const listed = new Set(leftOut.map(kindOf));
   for (const { kind } of runs) listed.delete(kind);
   const [faults, blindSpots]: [string[], string[]] = [[], []];

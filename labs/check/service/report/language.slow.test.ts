@@ -49,6 +49,7 @@ function storyIn(saved: SavedHistory, lang: 'en' | 'zh'): readonly StoryLine[] {
 function resultIn(name: string, lang: 'en' | 'zh'): ServiceResult {
   const { violations, ...judgment } = judgeAgain(kept(name), lang);
   return {
+    ...{ profile: 'default', badDeadLetters: 0, unjudged: [], retries: [], serviceLimits: [], gaps: [], exits: 0 },
     ...judgment,
     violations: violations.map((each) => ({ ...each, replay: 'token', messages: 1 })),
     ...{ deadLetters: 0, effects: [], commands: [], discovered: [], runs: [], points: {}, outOfReach: [] },
@@ -69,7 +70,7 @@ test.for(FAILING)('the Chinese story of %s has the steps of the English one, and
   });
   expect(chinese.map(shapeOf)).toEqual(english.map(shapeOf));
   expect(chinese.filter(({ text }) => !HAN.test(text) || ENGLISH.test(proseOf(text)))).toEqual([]);
-  expect(proseOf(judgeAgain(kept(name), 'zh').violations[0]!.headline!)).not.toMatch(ENGLISH);
+  expect(proseOf(judgeAgain(kept(name), 'zh').violations[0]!.headline)).not.toMatch(ENGLISH);
 });
 
 test.for(FAILING)('the Chinese labels of %s fit in the diagram, and its lines in the terminal', (name) => {

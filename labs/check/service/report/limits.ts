@@ -7,7 +7,7 @@ import { LIMIT_WORDS } from './limit-words.ts';
 
 const MIB = 1 << 20;
 
-type Limited = Pick<ServiceResult, 'serviceLimits' | 'lang'>;
+type Limited = Partial<Pick<ServiceResult, 'serviceLimits' | 'lang'>>;
 
 /** @param isBrief Only names those that were not crossed. */
 export function limitTexts(

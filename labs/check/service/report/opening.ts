@@ -17,7 +17,7 @@ export function whatToDo(result: ServiceResult): string | undefined {
     return 'For a verdict, run the check to its end. --profile quick and --jobs shorten it.';
   if (verdict === 'inconclusive') return undefined;
   const warned = result.runs.filter(({ outcome }) => outcome === 'warning');
-  const parked = result.deadLetters - (result.badDeadLetters ?? 0);
+  const parked = result.deadLetters - result.badDeadLetters;
   const steps = [
     warned.length > 0 && `The guarantee did not hold under ${kindsOf(warned)}, which is only a warning.`,
     warnings.length > 0 && `Fix or accept the ${warnings.length === 1 ? 'warning' : 'warnings'}.`,
@@ -36,7 +36,7 @@ export function whatToDo(result: ServiceResult): string | undefined {
 
 /** After a violation, the faults that were left are no gap: they could not change the verdict. */
 export function gapLines(result: ServiceResult): string[] {
-  const { runs, violations, gaps = [], excludedKinds = [], shard } = result;
+  const { runs, violations, gaps, excludedKinds = [], shard } = result;
   if (violations.length > 0) return [...gaps, ...(shard === undefined ? [] : [scopeLine(result)!])];
   const untried = runs.filter(({ outcome }) => outcome === 'untried');
   const unreached = untried.filter(({ reason }) => reason !== undefined);

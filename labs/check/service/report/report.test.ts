@@ -21,6 +21,7 @@ const FAILED = {
   ...{ warnings: [], deadLetters: 0, effects: [], commands: [], discovered: [] },
   limits: { outageSeconds: 0, backlogMessages: 0, lateSeconds: 0 },
   time: { startup: 0, faults: 0, other: 1 },
+  ...{ profile: 'default', badDeadLetters: 0, unjudged: [], retries: [], serviceLimits: [], gaps: [], exits: 0 },
 } as unknown as ServiceResult;
 
 const outputsOf = (result: ServiceResult) => [

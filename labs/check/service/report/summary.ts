@@ -52,7 +52,7 @@ export function summaryLines(result: ServiceResult, report: string, isVerbose = 
   const labeled = (label: string, texts: readonly string[]): string[] =>
     texts.map((text) => hanging(padded(label, isFail ? ADVICE_WIDTH : NAME_WIDTH), text));
   // After a violation, the story shows that the service exits.
-  const retries = (result.retries ?? []).filter(({ outcome }) => isVerbose || !isFail || outcome !== 'exits');
+  const retries = result.retries.filter(({ outcome }) => isVerbose || !isFail || outcome !== 'exits');
   const blindSpots = isFail && !isVerbose ? [] : outOfReachOf(result).blindSpots;
   const blocks = [
     ...(isFail
@@ -121,7 +121,7 @@ function fullEnding(result: ServiceResult, report: string): string[] {
   ];
 }
 
-export function limitLines(result: Pick<ServiceResult, 'serviceLimits' | 'lang'>, isBrief = false): string[] {
+export function limitLines(result: Partial<Pick<ServiceResult, 'serviceLimits' | 'lang'>>, isBrief = false): string[] {
   const { sentences, rows } = limitTexts(result, isBrief);
   return [
     ...sentences.map((text) => field('', text)),
@@ -153,7 +153,7 @@ function shortWarningLines({ warnings, verdict, violations }: ServiceResult): st
 }
 
 /** A guess and the user's own choice keep their reasons. */
-function withFewerReasons({ unjudged = [] }: ServiceResult): Pick<ServiceResult, 'unjudged'> {
+function withFewerReasons({ unjudged }: ServiceResult): Pick<ServiceResult, 'unjudged'> {
   const sure = unjudged.filter(
     ({ status, isGuess, reason }) => status === 'set-aside' && !isGuess && reason !== IGNORED,
   );
@@ -229,7 +229,7 @@ function tableLines(result: ServiceResult): string[] {
   return table([effectColumns(result), ...effectRows(result)]);
 }
 
-export function unjudgedBlock(result: Pick<ServiceResult, 'unjudged'>): string[] {
+export function unjudgedBlock(result: Partial<Pick<ServiceResult, 'unjudged'>>): string[] {
   return unjudgedLines(result).map(([status, text]) => hanging(status.padEnd(STATUS_WIDTH), text));
 }
 

@@ -8,7 +8,7 @@ const VERBATIM = new Set('service commands log output replay ids id existingData
 /** Such as `outage@billing/downstream#1` and `billing/downstream`. */
 const PATHS = new Set(['fault', 'leftOut', 'target']);
 
-type Result = Pick<ServiceResult, 'service' | 'effects' | 'unjudged'> & Partial<Pick<ServiceResult, 'points'>>;
+type Result = Pick<ServiceResult, 'service' | 'effects'> & Partial<Pick<ServiceResult, 'unjudged' | 'points'>>;
 
 export function inUserWords<T extends Result>(result: T, stubNames: StubNames = {}): T {
   // If a service or a table has a stub's fixed name, a sentence does not tell which is meant.

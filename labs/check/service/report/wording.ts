@@ -23,7 +23,7 @@ const BUSY_PER_SECOND = 20;
 
 export function violationLine(
   { service, lang = 'en' }: Pick<ServiceResult, 'service' | 'lang'>,
-  violation: Omit<Violation, 'replay' | 'messages'>,
+  violation: Omit<Violation, 'headline' | 'replay' | 'messages'>,
 ): string {
   const { kind, ids, idCount = ids.length, reproduced, attempts, fault, isAmbiguous = false } = violation;
   // It names the messages that the story follows, and counts the others.
@@ -56,7 +56,7 @@ function passLine(result: ServiceResult): string {
       ? 'kept the guarantee of each effect'
       : `processed each message ${([...promised][0] ?? expect).replaceAll('-', ' ')}`;
   const accepted = (result.accepted ?? []).filter(({ status }) => status === 'occurred').length;
-  const ignored = (result.unjudged ?? []).filter(({ reason }) => reason === IGNORED).length;
+  const ignored = result.unjudged.filter(({ reason }) => reason === IGNORED).length;
   const besides = [
     ...(accepted === 0 ? [] : [counted(accepted, 'accepted finding')]),
     ...(ignored === 0 ? [] : [counted(ignored, 'ignored write')]),
@@ -150,7 +150,7 @@ export function policyText({ attempts, seconds, outcome }: RetryPolicy, done = '
   return attempts === 1 ? `no second attempt within ${time}` : `still retrying after ${count} in ${time}`;
 }
 
-export function retryLines({ retries = [], broker }: ServiceResult): string[] {
+export function retryLines({ retries, broker }: ServiceResult): string[] {
   return retries.map(
     (policy) =>
       `When ${policy.target} keeps failing: ${policyText(policy, broker && 'acknowledged')}.${riskOf(policy)}`,
@@ -166,7 +166,7 @@ function riskOf({ attempts, seconds, outcome }: RetryPolicy): string {
 }
 
 /** What a pass depends on, if the service left its recovery to mqlab. */
-export function exitLines({ exits = 0, violations }: ServiceResult): string[] {
+export function exitLines({ exits, violations }: ServiceResult): string[] {
   if (exits === 0 || violations.length > 0) return [];
   return [
     `The service exited ${counted(exits, 'time')} under faults, and mqlab restarted it. In production, a supervisor must do that.`,
@@ -219,7 +219,9 @@ export function rowsOf(effects: readonly EffectRow[], isPartial: boolean): strin
 }
 
 /** One line for each reason why something is not judged. */
-export function unjudgedLines({ unjudged = [] }: Pick<ServiceResult, 'unjudged'>): [status: string, text: string][] {
+export function unjudgedLines({
+  unjudged = [],
+}: Partial<Pick<ServiceResult, 'unjudged'>>): [status: string, text: string][] {
   return [...groupBy(unjudged, ({ status, reason, isGuess }) => `${status} ${reason} ${isGuess}`).values()].map(
     (rows) => {
       const { name, status, reason, isGuess } = rows[0]!;

@@ -31,9 +31,10 @@ const EARLIER_RELEASE = 'This history is from an earlier release, and has only t
 
 export interface Judgment
   extends Pick<ServiceResult, 'verdict' | 'service' | 'warnings' | 'reason' | 'accepted' | 'lang'>,
-    Pick<ServiceResult, 'effects' | 'unjudged' | 'sequenceLength' | 'serviceLimits'> {
+    Pick<ServiceResult, 'effects' | 'sequenceLength'>,
+    Partial<Pick<ServiceResult, 'unjudged' | 'serviceLimits'>> {
   readonly violations: readonly (Explained &
-    Pick<Violation, 'reproduced' | 'attempts'> & {
+    Pick<Violation, 'headline' | 'reproduced' | 'attempts'> & {
       /** False if only the given flags make it a violation, or the one to show, so that the check did not repeat it. */
       readonly isRepeated?: false;
     })[];

@@ -10,7 +10,7 @@ export function resultWith(verdict: ServiceResult['verdict'], text: string): Ser
     ...{ kind: 'duplicated' as const, ids: ['order-7'], fault: 'fail@DB#1', reproduced: 3, attempts: 3, messages: 1 },
     ...{ replay: `mqc1.${'x'.repeat(200)}`, effect: text, cause: text, causeId: '', fix: text, question: 'lost' },
     story: [false, true].map((isFault) => ({ text, from: 'Instance 1', to: 'DB', label: text, isFault })),
-    log: [text],
+    ...{ headline: text, effects: [text], log: [text] },
   };
   const outcomes = ['untried', 'pass', 'accepted', 'warning', ...(isFail ? (['fail'] as const) : [])] as const;
   return {
@@ -34,6 +34,7 @@ export function resultWith(verdict: ServiceResult['verdict'], text: string): Ser
     ...{ shard: '1/4', leftOut: [text], outOfReach: [text], points: { [text]: text }, discovered: [text] },
     ...{ service: text, commands: [text], client: text, reason: text, expect: 'exactly-once', ordered: false },
     ...{ deadLetters: 0, faults: { tried: 4, total: 5 }, seconds: 5, starts: 2 },
+    ...{ profile: 'default', badDeadLetters: 0, retries: [], serviceLimits: [], gaps: [], exits: 0 },
     limits: { outageSeconds: 10, backlogMessages: 600, lateSeconds: 0 },
     time: { startup: 1, faults: 2, other: 2 },
   };

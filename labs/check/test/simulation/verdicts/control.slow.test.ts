@@ -56,7 +56,7 @@ describe.for([
     expect(result).toMatchObject({ verdict: 'pass', warnings: [] });
     expect(result.discovered.join()).toContain(marks);
     const { tried, total } = result.faults;
-    expect(result.gaps!.join()).toMatch(new RegExp(`Only ${tried} of ${total} faults tested the write to .*--seed`));
+    expect(result.gaps.join()).toMatch(new RegExp(`Only ${tried} of ${total} faults tested the write to .*--seed`));
   });
 
   test.for([8, 20, 30])('is inconclusive with %i units, and asks for more', async (units) => {
@@ -112,7 +112,7 @@ test.for([
 });
 
 test('a pass names a stock that was gone before the check', async () => {
-  expect((await check(shop(0))).gaps!.join()).toContain('Messages ended with orders.status = rejected');
+  expect((await check(shop(0))).gaps.join()).toContain('Messages ended with orders.status = rejected');
 });
 
 test.for([27, 30, 35])('a duplicate is found although the %i units run out around it', async (units) => {
@@ -155,7 +155,7 @@ describe('an amount that depends on earlier messages', () => {
       consuming(({ db }, { id }) => db.transaction(async (sql) => (await sql.claim('inbox', { id })) && earn(sql))),
     );
     expect(result.verdict).toBe('pass');
-    expect(result.gaps!.join()).toContain('No amount was expected in accounts.points');
+    expect(result.gaps.join()).toContain('No amount was expected in accounts.points');
   });
 
   test('does not pass if it has a separate transaction', async () => {

@@ -125,7 +125,7 @@ describe('batching is no finding', () => {
   ])('with %s for a batch: %s', async ([, verdict, handle]) => {
     const result = await check(batching(handle));
     expect(result).toMatchObject({ verdict, violations: [], warnings: [] });
-    for (const { status, reason } of result.unjudged!)
+    for (const { status, reason } of result.unjudged)
       if (status === 'unaccounted') expect(reason).toContain('each batch');
   });
 
