@@ -100,6 +100,16 @@ test('the docs checks report a broken link, a missing path, and an unknown comma
   ).toEqual(['mqlab lab --al', 'mqlab labs', 'mqlab lab go', 'npm run lab']);
 });
 
+test.each(['core', 'bench', 'bench/common', 'bench/internal', 'bench/capacity', 'labs', 'labs/study'])(
+  'the README of %s lists each of its directories',
+  (parent) => {
+    const children = FILES.flatMap((path) => new RegExp(`^${parent}/([^/]+)/`).exec(path)?.[1] ?? []);
+    const readme = read(`${parent}/README.md`);
+    const unlisted = [...new Set(children)].filter((name) => !new RegExp(`[\`(]${name}/`).test(readme));
+    expect(unlisted.filter((name) => name !== 'test')).toEqual([]);
+  },
+);
+
 test('every manual is reachable from both READMEs through the index', () => {
   const index = 'labs/docs/README.md';
   for (const readme of ['README.md', 'labs/docs/README.zh.md']) expect(linkedFrom(readme)).toContain(index);

@@ -35,7 +35,7 @@ function decode(chunks: readonly Chunk[]) {
 
 function check<T>(name: string, property: fc.IProperty<T>): void {
   const result = fc.check(property, { seed, numRuns: 200 });
-  const replay = `MQLAB_SEED=${seed} npm test -- protocols/detect -t ${name}`;
+  const replay = `MQLAB_SEED=${seed} npm test -- stores/detect -t ${name}`;
   if (result.failed)
     throw new Error(`${fc.defaultReportMessage(result)}\nReplay: ${replay}`, { cause: result.errorInstance });
 }
@@ -120,7 +120,7 @@ const cuts = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 });
 function split(chunks: readonly Chunk[], sizes: readonly number[]): Chunk[] {
   const pieces: Chunk[] = [];
   for (const [side, bytes] of chunks) {
-    for (let at = 0; at < bytes.length; )
+    for (let at = 0; at < bytes.length;)
       pieces.push([side, bytes.subarray(at, (at += sizes[pieces.length % sizes.length]!))]);
   }
   return pieces;
