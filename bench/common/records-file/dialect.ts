@@ -2,9 +2,9 @@
  * Detects the delimiter and the header row of a table from its first rows.
  *
  * Spreadsheets use semicolons in locales with a decimal comma, and tabs for "text" files. Some files start with
- * `sep=;`.
+ * `sep=;`. The detection of csv-parse and of Papa Parse is misled by a title above the header.
  */
-import { parse } from 'csv-parse/sync';
+import { type Options, parse } from 'csv-parse/sync';
 
 export interface Dialect {
   readonly delimiter: string;
@@ -12,6 +12,11 @@ export interface Dialect {
   readonly isSpaced: boolean;
   /** The number of title rows above the header. */
   readonly titles: number;
+}
+
+export interface LooseRow {
+  readonly record: readonly string[];
+  readonly info: { readonly lines: number };
 }
 
 const DELIMITERS = [',', ';', '\t', '|'] as const;
@@ -34,18 +39,29 @@ export function dialectOf(head: string): Dialect {
   return { delimiter, isSpaced: header.length > 1 && header.slice(1).every((cell) => /^ \S/.test(cell)), titles };
 }
 
-/** The first non-empty rows. */
-function sampleOf(text: string, delimiter: string): string[][] {
+/** For a reader that knows its own header, and so can try each delimiter. The most likely one is first. */
+export function delimitersOf(head: string): string[] {
+  return [...new Set([dialectOf(head).delimiter, '\t', ';', '|', ','])];
+}
+
+/**
+ * The non-empty rows, which may differ in length and have stray quotes.
+ * @throws CsvError if a quote is not closed.
+ */
+export function looseRows(text: string, options: Pick<Options, 'delimiter' | 'to' | 'trim'>): LooseRow[] {
+  return parse(text, {
+    ...options,
+    info: true,
+    relax_column_count: true,
+    relax_quotes: true,
+    skip_records_with_empty_values: true,
+    record_delimiter: ['\r\n', '\n', '\r'],
+  }) as unknown as LooseRow[];
+}
+
+function sampleOf(text: string, delimiter: string): (readonly string[])[] {
   try {
-    const rows: string[][] = parse(text, {
-      delimiter,
-      relax_column_count: true,
-      relax_quotes: true,
-      skip_records_with_empty_values: true,
-      record_delimiter: ['\r\n', '\n', '\r'],
-      to: SAMPLE_ROWS,
-    });
-    return rows;
+    return looseRows(text, { delimiter, to: SAMPLE_ROWS }).map(({ record }) => record);
   } catch {
     // A quote is not closed within the sample, so use only the first line.
     return [

@@ -2,7 +2,7 @@
 
 import { secondsPer } from '@mqlab/core/support/units.ts';
 import { parse } from 'csv-parse/sync';
-import { dialectOf } from '../../../common/records-file/dialect.ts';
+import { delimitersOf } from '../../../common/records-file/dialect.ts';
 import { isCount, isMissing, isQuantity } from './counts.ts';
 import { meaningOf, spaced } from './series-names.ts';
 import { DAY, exactStamp, leadingStamp, type Stamp, stampOf } from './stamps.ts';
@@ -86,8 +86,8 @@ export function stampOfCell(cell: string, column: string): Stamp | null {
 }
 
 export function shapeOf(head: readonly string[], delimiters: 'delimited' | 'spaces'): Shape | null {
-  const tried = delimiters === 'spaces' ? [' '] : [dialectOf(head.join('\n')).delimiter, '\t', ';', '|', ','];
-  const shapes = [...new Set(tried)].flatMap((delimiter) => shapeWith(head, delimiter) ?? []);
+  const tried = delimiters === 'spaces' ? [' '] : delimitersOf(head.join('\n'));
+  const shapes = tried.flatMap((delimiter) => shapeWith(head, delimiter) ?? []);
   return shapes.find(({ timeColumns }) => timeColumns.length > 0) ?? shapes[0] ?? null;
 }
 

@@ -2,8 +2,8 @@
 
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
-import { CsvError, parse } from 'csv-parse/sync';
-import { STATED_DELIMITER } from '../../../common/records-file/dialect.ts';
+import { CsvError } from 'csv-parse/sync';
+import { delimitersOf, type LooseRow, looseRows, STATED_DELIMITER } from '../../../common/records-file/dialect.ts';
 import type { TopicLoad } from '../../model/question.ts';
 import { namesText } from '../../model/words.ts';
 import { type Column, cellOf, columnOf, type Field, isOtherTopicConfig, isRemark, readingNotes } from './columns.ts';
@@ -29,21 +29,13 @@ export interface Rows {
   readonly compressionRatioOf?: (codec: TopicLoad['compression']) => number | undefined;
 }
 
-interface Line {
-  readonly record: readonly string[];
-  readonly info: { readonly lines: number };
-}
-
-const DELIMITERS = [',', ';', '\t', '|'];
 const HEADER_ROW_MAX = 20;
 const EMPTY = /^(|null|default)$/i;
 const TOTAL = /^((grand |sub)?totals?|sum|summe|gesamt|合计|总计)(?![\w.-])/i;
 const TEXT_FIELDS: readonly Field[] = ['name', 'compression', 'cleanupPolicy', 'keyed'];
 
-function linesOf(text: string, delimiter: string, to = -1): Line[] {
-  const options = { delimiter, to, info: true, relax_column_count: true, relax_quotes: true, trim: delimiter !== '\t' };
-  const ends = { record_delimiter: ['\r\n', '\n', '\r'], skip_records_with_empty_values: true };
-  return parse(text, { ...options, ...ends }) as unknown as Line[];
+function linesOf(text: string, delimiter: string, to = -1): LooseRow[] {
+  return looseRows(text, { delimiter, to, trim: delimiter !== '\t' });
 }
 
 /** The header is the first row that names the topic and one more field. */
@@ -80,7 +72,11 @@ function numbersOf(cells: readonly string[], delimiter: string): (cell: string, 
 }
 
 /** Reports all the problems of the header at once. */
-function columnsOf({ record: names, info }: Line, body: readonly Line[], notes: Bilingual[]): (Column | undefined)[] {
+function columnsOf(
+  { record: names, info }: LooseRow,
+  body: readonly LooseRow[],
+  notes: Bilingual[],
+): (Column | undefined)[] {
   const found = names.map(columnOf);
   // Beside "Consumer groups", "Consumers" are the members of the groups, which the plan does not need.
   const isSuperseded = (column: Column | undefined): boolean =>
@@ -115,11 +111,10 @@ export function rowText(place: number | string, firstCell: string): Bilingual {
 
 /** Returns null if no row looks like a header. */
 export function tableRows(content: string): Rows | null {
-  const stated = STATED_DELIMITER.exec(content)?.[1];
   const text = content.replace(STATED_DELIMITER, '');
-  const delimiter = (stated === undefined ? DELIMITERS : [stated]).find((each) => headerOf(text, each) >= 0);
+  const delimiter = delimitersOf(content).find((each) => headerOf(text, each) >= 0);
   if (delimiter === undefined) return null;
-  let lines: Line[];
+  let lines: LooseRow[];
   try {
     lines = linesOf(text, delimiter);
   } catch (error) {
@@ -157,7 +152,11 @@ export function tableRows(content: string): Rows | null {
     const fields = columns.flatMap((column, i) => {
       const cell = record[i] ?? '';
       if (column === undefined || (column.field === 'name' ? cell === '' : EMPTY.test(cell))) return [];
-      return [[column.field, isNumeric(i) ? cellOf(column, withPoint(cell, place)) : cell]];
+      const value = isNumeric(i) ? cellOf(column, withPoint(cell, place)) : cell;
+      // Other cells have a decimal point, but hardly any record is that small.
+      if (column.field === 'bytes' && /^[1-9]\.\d{3}$/.test(value))
+        throw new UsageError(`${place}: ${cell} would be less than 10 bytes. Write it without a separator`);
+      return [[column.field, value]];
     });
     const empty = columns.flatMap((column, i) =>
       column !== undefined && EMPTY.test(record[i] ?? '') ? column.field : [],
