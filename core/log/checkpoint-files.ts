@@ -168,16 +168,6 @@ export function parseCheckpoint(text: string, fieldCount: number): string[][] | 
   return fields;
 }
 
-/** Parses `key=value` lines. Comments start with #. */
-export function parseProperties(text: string): Map<string, string> {
-  const properties = new Map<string, string>();
-  for (const line of text.split(/\r?\n/)) {
-    const at = line.indexOf('=');
-    if (at > 0 && !line.startsWith('#')) properties.set(line.slice(0, at).trim(), line.slice(at + 1).trim());
-  }
-  return properties;
-}
-
 /** Returns the 22-character topic id, or null if the directory has none. */
 export function readTopicId(files: Files, directory: string): string | null {
   const text = readText(files, joinPath(directory, PARTITION_METADATA));

@@ -1,5 +1,6 @@
 import type { FileLock, Files } from '../ports/files.ts';
 import type { Random } from '../ports/random.ts';
+import { parseJavaProperties } from '../support/java-properties.ts';
 import {
   AtomicFile,
   CLEAN_SHUTDOWN,
@@ -8,7 +9,6 @@ import {
   LOG_START_CHECKPOINT,
   META_PROPERTIES,
   OffsetCheckpoint,
-  parseProperties,
   RECOVERY_POINT_CHECKPOINT,
   readText,
 } from './checkpoint-files.ts';
@@ -39,7 +39,7 @@ export class LogDirectoryError extends Error {
 export function readMetaProperties(files: Files, path: string): MetaProperties | null {
   const text = readText(files, joinPath(path, META_PROPERTIES));
   if (text === null) return null;
-  const properties = parseProperties(text);
+  const properties = parseJavaProperties(text);
   const clusterId = properties.get('cluster.id');
   const nodeId = Number(properties.get('node.id') ?? properties.get('broker.id'));
   if (clusterId === undefined || !Number.isInteger(nodeId)) {

@@ -1,6 +1,8 @@
 /**
  * Java's .properties format: `key=value`, `key: value` or `key value`, comments with # or !, continuation lines after a
  * backslash, \t \n \r \f \uXXXX. The last value of a duplicate key counts.
+ *
+ * It differs from `java.util.Properties` only in that a malformed `\u` is the letter u, and not an error.
  */
 export function parseJavaProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
@@ -12,20 +14,20 @@ export function parseJavaProperties(text: string): Map<string, string> {
 }
 
 function* logicalLines(text: string): Generator<string> {
-  let pending: string | null = null;
+  let pending = '';
   for (const natural of text.split(/\r\n|\n|\r/)) {
     const line = natural.replace(/^[ \t\f]+/, '');
-    if (pending === null && (line === '' || line.startsWith('#') || line.startsWith('!'))) continue;
-    const joined: string = (pending ?? '') + line;
-    const backslashes = /\\*$/.exec(joined)![0].length;
+    if (pending === '' && /^($|[#!])/.test(line)) continue;
+    let backslashes = 0;
+    while (line[line.length - 1 - backslashes] === '\\') backslashes++;
     if (backslashes % 2 === 1) {
-      pending = joined.slice(0, -1);
+      pending += line.slice(0, -1);
       continue;
     }
-    pending = null;
-    yield joined;
+    yield pending + line;
+    pending = '';
   }
-  if (pending !== null && pending !== '') yield pending;
+  if (pending !== '') yield pending;
 }
 
 function splitKey(line: string): { readonly key: string; readonly rest: string } {
@@ -39,7 +41,7 @@ function splitKey(line: string): { readonly key: string; readonly rest: string }
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
 function unescaped(text: string): string {
-  return text.replace(/\\(u[0-9a-fA-F]{4}|.)/g, (_, escaped: string) => {
+  return text.replace(/\\(u[0-9a-fA-F]{4}|.)/gs, (_, escaped: string) => {
     if (escaped.length === 5) return String.fromCharCode(Number.parseInt(escaped.slice(1), 16));
     return ESCAPES[escaped] ?? escaped;
   });

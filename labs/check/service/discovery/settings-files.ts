@@ -1,4 +1,5 @@
 /** Parses the formats in which services keep their settings: `.env`, Java properties, and YAML as properties. */
+import { parseJavaProperties } from '@mqlab/core/support/java-properties.ts';
 import { parseAllDocuments } from 'yaml';
 import { attempt } from '../attempt.ts';
 
@@ -24,15 +25,8 @@ export function parseDotenv(text: string, env: Readonly<Record<string, string | 
 
 /** One map per document. Spring separates documents with `#---`. */
 export function parseProperties(text: string): Properties[] {
-  const unescaped = (part: string): string =>
-    part.replace(/\\u([\da-f]{4})|\\(.)/gi, (_, hex?: string, char = '') =>
-      hex === undefined ? (ESCAPES[char] ?? char) : String.fromCharCode(Number.parseInt(hex, 16)),
-    );
-  return text.split(/^[#!]---$/m).map((document) => {
-    const lines = document.replace(/^[ \t]*[#!].*/gm, '').replace(/(?<!\\)((?:\\\\)*)\\\n[ \t]*/g, '$1');
-    const pairs = [...lines.matchAll(/^[ \t]*((?:[^\s=:\\]|\\.)+)[ \t]*[=:]?[ \t]*(.*)/gm)];
-    return new Map(pairs.map(([, key, value]) => [unescaped(key!), unescaped(value!.trimEnd())]));
-  });
+  const documents = text.split(/^[#!]---$/m).map((document) => [...parseJavaProperties(document)]);
+  return documents.map((pairs) => new Map(pairs.map(([key, value]) => [key, value.replace(/(?<![ \t])[ \t]+$/, '')])));
 }
 
 /** The gate and the masker of each job ask for the same text, and a large one takes seconds. */
