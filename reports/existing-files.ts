@@ -11,17 +11,17 @@ export function wholeMibMax(): number {
   return Math.min(256, Math.ceil(getHeapStatistics().heap_size_limit / HEAP_PER_BYTE / MIB));
 }
 
-/** Of a larger file, the text has only the start and the end, which show whether mqlab has written it. */
-export function readExisting(path: string): { readonly text: string; readonly isWhole: boolean } {
+/** Of a larger file, the bytes are only the start and the end, which show whether mqlab has written it. */
+export function readExisting(path: string): { readonly bytes: Buffer; readonly isWhole: boolean } {
   const fd = openSync(path, 'r');
-  const read = (position: number, bytes: number): string => {
+  const read = (position: number, bytes: number): Buffer => {
     const buffer = Buffer.allocUnsafe(bytes);
-    return buffer.toString('utf8', 0, readSync(fd, buffer, 0, bytes, position));
+    return buffer.subarray(0, readSync(fd, buffer, 0, bytes, position));
   };
   try {
     const { size } = fstatSync(fd);
     const isWhole = size <= wholeMibMax() * MIB;
-    return { text: isWhole ? read(0, size) : read(0, MIB) + read(size - MIB, MIB), isWhole };
+    return { bytes: isWhole ? read(0, size) : Buffer.concat([read(0, MIB), read(size - MIB, MIB)]), isWhole };
   } finally {
     closeSync(fd);
   }

@@ -41,7 +41,9 @@ export function withMark(markdown: string): string {
 export function isGeneratedFile(path: string, signature = SIGNATURES[extname(path)]): boolean {
   const file = statSync(path, { throwIfNoEntry: false });
   return (
-    file?.isFile() === true && file.size <= GENERATED_BYTES_MAX && signature?.test(readExisting(path).text) === true
+    file?.isFile() === true &&
+    file.size <= GENERATED_BYTES_MAX &&
+    signature?.test(String(readExisting(path).bytes)) === true
   );
 }
 

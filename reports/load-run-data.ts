@@ -7,6 +7,7 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { decodeText, EncodingError } from '@mqlab/core/support/text-encoding.ts';
 import type { ChartSpec, TimelineEvent } from './chart-spec.ts';
 import { readExisting, wholeMibMax } from './existing-files.ts';
 import { writeReportFiles } from './generated-files.ts';
@@ -163,9 +164,13 @@ export function parseRunData(text: string, origin = 'run data'): RunData {
 }
 
 export function readRunData(file: string): RunData {
-  const { text, isWhole } = readExisting(file);
+  const { bytes, isWhole } = readExisting(file);
   if (!isWhole) throw new RunDataError(file, [`it is larger than the limit of ${wholeMibMax()} MiB`]);
-  return parseRunData(text.replace(/^\uFEFF/, ''), file);
+  try {
+    return parseRunData(decodeText(file, bytes), file);
+  } catch (error) {
+    throw error instanceof EncodingError ? new RunDataError(file, [error.reason]) : error;
+  }
 }
 
 /** The `*.json` files of a directory in order of name, except the results of `mqlab check` and of a load test. */

@@ -24,8 +24,8 @@ export function ownReportsPlace(language: Language, list = ''): string {
 /** The text of a Markdown file or page that mqlab has generated. */
 function generatedText(file: string): string | undefined {
   if (!isGeneratedFile(file)) return undefined;
-  const { text, isWhole } = readExisting(file);
-  return isWhole ? text : undefined;
+  const { bytes, isWhole } = readExisting(file);
+  return isWhole ? String(bytes) : undefined;
 }
 
 function reportsIn(outDir: string, directory: string): OwnReport[] {

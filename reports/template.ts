@@ -70,16 +70,13 @@ export class TemplateError extends Error {
 /** Splits a text into lines and marks those that belong to a fenced code block. */
 function linesOf(text: string): (Line & { readonly isCode: boolean })[] {
   let fence: string | undefined;
-  return text
-    .replace(/^\ufeff/, '')
-    .split(/\r?\n/)
-    .map((line, index) => {
-      const marks = /^\s*(`{3,}|~{3,})/.exec(line)?.[1];
-      const isCode = marks !== undefined || fence !== undefined;
-      if (fence === undefined) fence = marks;
-      else if (marks?.startsWith(fence)) fence = undefined;
-      return { number: index + 1, text: line, isCode };
-    });
+  return text.split(/\r?\n/).map((line, index) => {
+    const marks = /^\s*(`{3,}|~{3,})/.exec(line)?.[1];
+    const isCode = marks !== undefined || fence !== undefined;
+    if (fence === undefined) fence = marks;
+    else if (marks?.startsWith(fence)) fence = undefined;
+    return { number: index + 1, text: line, isCode };
+  });
 }
 
 /** Splits a text at its `## NAME` or `## {{section:NAME}}` headings. `titles` are the `#` headings. */

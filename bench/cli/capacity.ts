@@ -113,7 +113,7 @@ const otherFlags = (): Flag[] => [
     '--load-test',
   ),
   flag('--input <file>', 'Send records from this NDJSON, JSON or CSV file').with('--measure'),
-  flag('--encoding <name>', 'Encoding of the file, such as gb18030 (default: UTF-8 or UTF-16)').with(
+  flag('--encoding <name>', 'Encoding of the file, such as gb18030 (default: UTF-8, or UTF-16 with a BOM)').with(
     '--input',
     '--workload',
   ),

@@ -61,7 +61,7 @@ export function backlogCommand(): Command {
       number('--replicas <n>', 'Replication factor (default: 3)').also('--replication-factor'),
       flag('--input <file>', 'Take the keys from the first 20,000 records of a CSV, JSON or NDJSON file'),
       flag('--key <field>', 'Field that is the record key (default: the first)').with('--input'),
-      flag('--encoding <name>', 'Encoding of the file, such as gb18030 (default: UTF-8 or UTF-16)').with(
+      flag('--encoding <name>', 'Encoding of the file, such as gb18030 (default: UTF-8, or UTF-16 with a BOM)').with(
         '--input',
         '--from',
       ),

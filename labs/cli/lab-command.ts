@@ -81,7 +81,10 @@ export function labCommand(): Command {
     )
     .option('--input <file>', 'Use the first 20,000 records of a CSV, JSON or NDJSON file')
     .option('--key <field>', 'Field of --input to use as the record key (default: the first)')
-    .option('--encoding <name>', 'Encoding of --input, such as windows-1252 or gb18030 (default: UTF-8 or UTF-16)')
+    .option(
+      '--encoding <name>',
+      'Encoding of --input, such as windows-1252 or gb18030 (default: UTF-8, or UTF-16 with a BOM)',
+    )
     .optionsGroup('Your own servers:')
     .option('--bootstrap-server <host:port>', 'Run against an existing Kafka cluster (target external)')
     .option('--command-config <file>', 'Properties file with client settings: security.protocol, sasl.*, ssl.*')

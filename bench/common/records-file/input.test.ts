@@ -32,7 +32,6 @@ test.each<[name: string, content: string | Buffer]>([
   ['cr.csv', CLEAN.replaceAll('\n', '\r')],
   ['utf16le.csv', Buffer.concat([Buffer.from([0xff, 0xfe]), utf16])],
   ['utf16be.csv', Buffer.concat([Buffer.from([0xfe, 0xff]), Buffer.from(utf16).swap16()])],
-  ['utf16-unmarked.csv', utf16],
   ['excel-unicode.txt', Buffer.concat([Buffer.from([0xff, 0xfe]), Buffer.from(tabs, 'utf16le')])],
   ['tabs.tsv', tabs],
   ['semicolons.csv', CLEAN.replaceAll(/,(?! )/g, ';')],
@@ -48,13 +47,16 @@ test.each<[name: string, content: string | Buffer]>([
   expect(records.map(({ key, value }) => ({ key, value: value.replace('Customer', 'customer') }))).toEqual(RECORDS);
 });
 
-test('a non-UTF-8 encoding is never guessed: the error shows the line, and naming the encoding reads it', async () => {
+test('a non-UTF-8 encoding is never guessed: the error names the line, and naming the encoding reads it', async () => {
   const latin = file('latin.csv', Buffer.from('id,customer\n1,José\n2,Josè\n', 'latin1'));
   await expect(readInput({ file: latin })).rejects.toThrow(
-    /latin\.csv line 2: not UTF-8\. .*--encoding windows-1252 .*"1,José"/,
+    /latin\.csv: line 2 is not UTF-8\. Save the file as UTF-8, .*--encoding windows-1252/,
   );
   const named = await readInput({ file: latin, key: 'customer', encoding: 'windows-1252' });
   expect(named.map(({ key }) => key)).toEqual(['José', 'Josè']);
+  const euro = file('euro.csv', Buffer.from('id\n\x80\n', 'latin1'));
+  expect((await readInput({ file: euro, encoding: 'windows-1252' }))[0]!.key).toBe('€');
+  expect(await readInput({ file: file('wide.csv', utf16), key: 'customer', encoding: 'utf-16le' })).toEqual(RECORDS);
   const chinese = file('gbk.csv', Buffer.from([...Buffer.from('id,customer\n1,'), 0xc0, 0xee, 0xc0, 0xd7, 0x0a]));
   expect((await readInput({ file: chinese, key: 'customer', encoding: 'gb18030' }))[0]!.key).toBe('李雷');
   await expect(readInput({ file: latin, encoding: 'ebcdic' })).rejects.toThrow('unknown encoding "ebcdic"; allowed: ');
@@ -85,8 +87,9 @@ test.each<[name: string, content: string | Buffer, cause: string, options?: Inpu
   ['nameless.csv', 'id,customer,\n1,a,\n2,b,c\n', 'line 3: "c" is in column 3, which has no name'],
   ['orders.xlsx', Buffer.from('504b030414000600', 'hex'), 'a workbook'],
   ['orders.csv.gz', Buffer.from('1f8b0800', 'hex'), 'compressed with gzip'],
-  ['zero.csv', 'id\n1\0\n', 'line 2: contains a NUL byte'],
-  ['cut.csv', Buffer.from('id\né', 'utf8').subarray(0, 4), 'line 2: the file ends inside a character'],
+  ['zero.csv', 'id\n1\0\n', 'line 2 contains a NUL byte'],
+  ['unmarked.csv', Buffer.from('id\n1\n', 'utf16le'), '--encoding utf-16le'],
+  ['cut.csv', Buffer.from('id\né', 'utf8').subarray(0, 4), 'line 2 ends inside a character'],
   ['quote.csv', 'id,b\n1,2\n2,"x\n', 'a quote is not closed'],
   ['deep.json', `[{"a":${'['.repeat(2e4)}${']'.repeat(2e4)}}]`, 'line 1: it is nested more than 256 levels deep'],
   ['deep.ndjson', `{"a":1}\n${'{"a":'.repeat(257)}1${'}'.repeat(257)}`, 'line 2: it is nested more than 256 levels'],

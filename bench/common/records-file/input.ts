@@ -27,7 +27,7 @@ export interface InputOptions {
   /** NDJSON, a JSON array, or a table with a header line: CSV, semicolons, tabs. */
   readonly file?: string;
   readonly key?: string;
-  /** Required if the file is neither UTF-8 nor UTF-16. */
+  /** Required if the file is not UTF-8, and has no byte order mark. */
   readonly encoding?: string;
   readonly recordsMax?: number;
   /** Reads each value as the file spells it, without a key. Converting it would change its size and compression. */

@@ -2,6 +2,7 @@
 import { unescaped } from '@mqlab/core/cli/kit/client-options.ts';
 import { checkCount, FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { markedEncoding } from '@mqlab/core/support/text-encoding.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 /** For a heap of 256 MiB. */
@@ -25,7 +26,7 @@ export function readPayloadFile(payloadFile: string, payloadDelimiter: string | 
   if (delimiter.length === 0) throw new UsageError('--payload-delimiter: expected at least one character');
   const bytes = readPayloadBytes('--payload-file', payloadFile);
   // A line break of UTF-16 has two bytes, so splitting at one of them would damage every record.
-  if (payloadDelimiter === undefined && /^(fffe|feff)$/.test(bytes.toString('hex', 0, 2)))
+  if (payloadDelimiter === undefined && markedEncoding(bytes)?.startsWith('utf-16'))
     throw new UsageError(
       `--payload-file ${payloadFile}: the file is in UTF-16. Save it as UTF-8, or give --payload-delimiter for binary records`,
     );

@@ -1,53 +1,40 @@
 import { excessOfJson, type FileKind, FileLimitError } from '../../ports/real/file-limits.ts';
-import { readUserText } from '../../ports/real/user-files.ts';
+import { type Decode, readUserText } from '../../ports/real/user-files.ts';
 import { parseJavaProperties } from '../../support/java-properties.ts';
-import { decodeText, unicodeOf } from '../../support/text-encoding.ts';
+import { decodeLatin1, EncodingError, markedEncoding } from '../../support/text-encoding.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { checkSettingFiles } from './setting-files.ts';
 
-export { decodeText };
+/** A character of UTF-8 that was read as ISO 8859-1, in a line that is not a comment. */
+const UTF8_IN_SETTING = /^(?![ \t\f]*[#!]).*?(?:[\xc2-\xdf][\x80-\xbf]|[\xe0-\xf4][\x80-\xbf]{2})/m;
 
-/**
- * Reads the text file given to a flag. Throws UsageError if it cannot be read, or is too large.
- * @param encoding By default, it is detected.
- */
-export function readText(flag: string, path: string, kind: FileKind = 'table', encoding?: string): string {
-  const decode = (bytes: Buffer): string => {
-    if (encoding !== undefined) return decodeAs(encoding, bytes);
-    const text = decodeText(bytes);
-    const line = unicodeOf(bytes) === undefined ? lineOfMixedText(text) : null;
-    if (line === null) return text;
-    throw new UsageError(`${flag} ${path}, line ${line}: the file mixes UTF-8 with another encoding; save it as UTF-8`);
-  };
+/** Reads the text file given to a flag. Throws UsageError if it cannot be read or decoded, or is too large. */
+export function readText(flag: string, path: string, kind: FileKind = 'table', decode?: Decode): string {
   try {
     return readUserText(path, kind, decode);
   } catch (error) {
-    if (error instanceof UsageError) throw error;
-    throw new UsageError(
-      `${flag} ${path}: ${error instanceof FileLimitError ? error.reason : (error as Error).message}`,
-    );
+    const hasReason = error instanceof FileLimitError || error instanceof EncodingError;
+    throw new UsageError(`${flag} ${path}: ${hasReason ? error.reason : (error as Error).message}`);
   }
 }
 
-function decodeAs(encoding: string, bytes: Buffer): string {
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new Error(`cannot be decoded with --encoding ${encoding}`);
-  }
-}
-
-/** Finds UTF-8 sequences that were decoded as Latin-1 because other bytes of the file are not valid UTF-8. */
-function lineOfMixedText(text: string): number | null {
-  const at = text.search(/[\u00c3-\u00df][\u0080-\u00bf]|[\u00e1-\u00ef][\u0080-\u00bf]{2}/);
-  return at < 0 ? null : text.slice(0, at).split('\n').length;
-}
-
-/** A properties file as Java reads it: `key=value`, `key: value`, `key value`. */
+/** A properties file as Kafka reads it: in ISO 8859-1, with `key=value`, `key: value` or `key value`. */
 export function readProperties(flag: string, path: string): Map<string, string> {
-  const settings = parseJavaProperties(readText(flag, path, 'settings'));
+  const settings = parseJavaProperties(readText(flag, path, 'settings', decodeProperties));
   checkSettingFiles(settings);
   return settings;
+}
+
+/** Kafka silently garbles a path or a password in UTF-8. A broker would then start on another, empty directory. */
+function decodeProperties(file: string, bytes: Buffer): string {
+  const text = decodeLatin1(file, bytes);
+  const at = markedEncoding(bytes) === undefined ? text.search(UTF8_IN_SETTING) : -1;
+  if (at < 0) return text;
+  throw new EncodingError(
+    file,
+    `line ${text.slice(0, at).split(/\r\n?|\n/).length} is in UTF-8, but a properties file is in ISO 8859-1, as in Kafka. ` +
+      'Write other characters than ASCII as escapes, such as \\u00fc for ü, or save the file as UTF-8 with a byte order mark',
+  );
 }
 
 export function readJson(flag: string, path: string): unknown {

@@ -12,10 +12,9 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 describe('text file encodings', () => {
   const SETTINGS = '# Größe\nlog.dirs=./kl-ü\r\nretention.ms : 5000\n';
   const saved: Readonly<Record<string, Buffer>> = {
-    'UTF-8': Buffer.from(SETTINGS),
+    'ASCII with escapes, and a comment in UTF-8': Buffer.from(SETTINGS.replace('ü', '\\u00fc')),
     'UTF-8 with a byte order mark': Buffer.from(`\ufeff${SETTINGS}`),
     'UTF-16LE': Buffer.from(`\ufeff${SETTINGS}`, 'utf16le'),
-    'UTF-16LE without a byte order mark': Buffer.from(SETTINGS, 'utf16le'),
     'UTF-16BE': Buffer.from(`\ufeff${SETTINGS}`, 'utf16le').swap16(),
     'Latin-1': Buffer.from(SETTINGS, 'latin1'),
   };
@@ -28,11 +27,19 @@ describe('text file encodings', () => {
     });
   });
 
-  test('partly invalid UTF-8 is rejected with its line, and invalid JSON with its flag', () => {
+  test.each([
+    ['a setting in UTF-8', Buffer.from(SETTINGS), 'line 2 is in UTF-8, but a properties file is in ISO 8859-1'],
+    ['UTF-16 without a byte order mark', Buffer.from(SETTINGS, 'utf16le'), 'line 1 contains a NUL byte'],
+  ])('a properties file with %s is rejected, and not garbled', (name, bytes, reason) => {
+    const path = join(directory, name);
+    writeFileSync(path, bytes);
+    expect(() => readProperties('--config', path)).toThrow(`--config ${path}: ${reason}`);
+  });
+
+  test('invalid UTF-8 is rejected with its flag, its file and its line', () => {
     const path = join(directory, 'mixed');
-    writeFileSync(path, Buffer.concat([Buffer.from('a=1\nb=ü\nc='), Buffer.from([0xfc])]));
-    expect(() => readProperties('--config', path)).toThrow(`--config ${path}, line 2: the file mixes UTF-8`);
-    expect(() => readJson('--file', path)).toThrow('--file');
+    writeFileSync(path, Buffer.concat([Buffer.from('[\n"ü",\n"'), Buffer.from('ü"]', 'latin1')]));
+    expect(() => readJson('--file', path)).toThrow(`--file ${path}: line 3 is not UTF-8. Save the file as UTF-8`);
   });
 });
 

@@ -35,13 +35,11 @@ export function readUserFile(path: string | URL, kind: FileKind): Buffer {
   return stat?.isFIFO() ? readPipe(`${path} ${stat.ino}`, path, kind) : readToEnd(path, kind);
 }
 
-/** @throws FileLimitError, or the error of the system. */
-export function readUserText(
-  path: string | URL,
-  kind: FileKind,
-  decode: (bytes: Buffer) => string = decodeText,
-): string {
-  const text = decode(readUserFile(path, kind));
+export type Decode = (file: string, bytes: Buffer) => string;
+
+/** @throws FileLimitError, EncodingError, or the error of the system. */
+export function readUserText(path: string | URL, kind: FileKind, decode: Decode = decodeText): string {
+  const text = decode(String(path), readUserFile(path, kind));
   checkValues(path, text, kind);
   for (const files of watchers) files.set(`${kind} ${path}`, { path: String(path), kind, text });
   return text;

@@ -9,6 +9,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { decodeLossily } from '@mqlab/core/support/text-encoding.ts';
 import { moduleResolve } from 'import-meta-resolve';
 import { IMPORT, IMPORT_META, toCommonJs, withoutImports } from './es-module.ts';
 import { GLOBAL_NAMES } from './globals.ts';
@@ -139,8 +140,9 @@ function unnamed(name: string, path: string): Package {
   return { name, version: '', directory: dirname(path), node: undefined };
 }
 
+/** Node.js also replaces invalid bytes, and a dependency is not the user's to fix. */
 function textOf(path: string): string {
-  return String(readUserFile(path, 'binary')).replace(/^\ufeff|^#!.*/, '');
+  return decodeLossily(readUserFile(path, 'binary')).replace(/^#!.*/, '');
 }
 
 /** As in Node.js, a file is an ES module if it is not valid as CommonJS. */

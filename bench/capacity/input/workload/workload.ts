@@ -2,6 +2,7 @@
 
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
 import { checkValues } from '@mqlab/core/ports/real/file-limits.ts';
+import { decodeText } from '@mqlab/core/support/text-encoding.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { isOpenMessaging, openMessagingWorkload } from '../../../common/workload/openmessaging.ts';
@@ -44,17 +45,12 @@ const READINGS_MAX = 20;
 
 /** The content decides where the extension does not, as for `/dev/stdin`. */
 function rowsOf(file: string, text: string): Rows {
-  if (text.startsWith('PK\x03\x04') || text.includes('\0'))
-    throw new UsageError('expected text. Save a spreadsheet as "CSV UTF-8"');
   if (/\.ya?ml$/i.test(file)) return yamlRows(file, text);
   if (/\.json[c5]?$/i.test(file) || /^\s*([{[]|\/[/*])/.test(text)) return rowsOfDocument(file, parseJson(text));
   const isYaml = !/\.[ct]sv$/i.test(file) && /^(topics:|- +[\w-]+:)/m.test(text);
   const rows = isYaml ? yamlRows(file, text) : tableRows(text);
   if (rows !== null) return rows;
-  throw new UsageError(
-    'expected a header row with the topic and its load, such as name,ingress,retention. ' +
-      'If the file is not UTF-8, use --encoding',
-  );
+  throw new UsageError('expected a header row with the topic and its load, such as name,ingress,retention');
 }
 
 function yamlRows(file: string, text: string): Rows {
@@ -143,7 +139,7 @@ function topicOfRow(
 }
 
 export function readWorkload(file: string, flags: TopicTexts, encoding?: string): Workload {
-  const text = readText('--workload', file, 'table', encoding);
+  const text = readText('--workload', file, 'table', (name, bytes) => decodeText(name, bytes, { encoding }));
   try {
     const { rows, defaults: shared = {}, notes, compressionRatioOf } = rowsOf(file, text);
     if (rows.length === 0) throw new UsageError('topics: expected at least one topic');

@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText } from '../../../support/text-encoding.ts';
+import { decodeLatin1, decodeLossily } from '../../../support/text-encoding.ts';
 import type { TlsSettings, TlsStore } from '../../tls.ts';
 import { FileLimitError } from '../file-limits.ts';
 import { readUserFile, readUserText } from '../user-files.ts';
@@ -55,7 +55,7 @@ const JCEKS_MAGIC = 'cececece';
 function contentOf(store: TlsStore, role: 'keystore' | 'truststore', keyPassword: string | null): Content {
   const isKeystore = role === 'keystore';
   const { location, password, keyLocation = null } = store;
-  const key = keyLocation === null ? (store.key ?? '') : readUserText(keyLocation, 'credentials');
+  const key = keyLocation === null ? (store.key ?? '') : readUserText(keyLocation, 'credentials', decodeLatin1);
   const fromPem = (text: string): Content => pemContent(`${key}\n${text}`, isKeystore, keyPassword ?? password);
   if (location === null) return fromPem(store.certificates ?? '');
   if (!isKeystore && statSync(location).isDirectory()) return fromPem(directoryText(location));
@@ -69,18 +69,18 @@ function contentOf(store: TlsStore, role: 'keystore' | 'truststore', keyPassword
   if (bytes.toString('hex', 0, 4) === JCEKS_MAGIC) {
     throw new StoreError('JCEKS stores are not supported. Convert it to PKCS12 with keytool -importkeystore');
   }
-  if (bytes[0] !== DER_SEQUENCE || bytes.includes('-----BEGIN ')) return fromPem(decodeText(bytes));
+  if (bytes[0] !== DER_SEQUENCE || bytes.includes('-----BEGIN ')) return fromPem(decodeLatin1(location, bytes));
   // A certificate starts with a sequence, a PKCS #12 store with its version.
   if (der().readValue(bytes).at(0).tag === DER_SEQUENCE) return fromPem(certificatePem(bytes));
   return fromEntries(pkcs12().readPkcs12(bytes, password ?? '', ofKeys));
 }
 
-/** librdkafka's ssl.ca.location may be a directory of PEM files. */
+/** librdkafka's ssl.ca.location may be a directory of PEM files. It may also have binary files. */
 function directoryText(directory: string): string {
   return readdirSync(directory)
     .map((name) => join(directory, name))
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile())
-    .map((path) => readUserText(path, 'credentials'))
+    .map((path) => decodeLossily(readUserFile(path, 'credentials')))
     .join('\n');
 }
 

@@ -4,8 +4,9 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
 import { checkValues, FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
 import { type OpenFile, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { decodeLossily, EncodingError } from '@mqlab/core/support/text-encoding.ts';
 import { literal } from '../text/words.ts';
-import { namesIn, readHeadIfAny, readTextIfAny, textOf, uninspected } from './text-file.ts';
+import { decodeConfig, namesIn, readHeadIfAny, readTextIfAny, uninspected, withLineFeeds } from './text-file.ts';
 import { entriesOf } from './zip.ts';
 
 export interface ConfigFile {
@@ -107,7 +108,7 @@ function readJar(path: string): Jar | undefined {
   try {
     return withUserFile(path, (file) => contentOf(file, basename(path)));
   } catch (error) {
-    if (error instanceof FileLimitError) throw uninspected(error);
+    if (error instanceof FileLimitError || error instanceof EncodingError) throw uninspected(error);
     return undefined;
   }
 }
@@ -119,10 +120,11 @@ function contentOf(file: OpenFile, jar: string): Jar {
   for (const { name, read } of entriesOf(file)) {
     // A shaded jar has no nested jars, but it keeps the Maven metadata of its libraries.
     if (/\.jar$|^META-INF\/maven\/.*\/pom\.properties$/.test(name)) libraries.push(name);
-    else if (name === MANIFEST) manifest = textOf(read(`${name} in ${jar}`, 'source')).replaceAll('\n ', '');
+    else if (name === MANIFEST)
+      manifest = withLineFeeds(decodeLossily(read(`${name} in ${jar}`, 'source'))).replaceAll('\n ', '');
     else if (CONFIG_ENTRY.test(name)) {
       const origin = `${basename(name)} in ${jar}`;
-      const text = textOf(read(origin, 'settings'));
+      const text = withLineFeeds(decodeConfig(`${jar}!/${name}`, read(origin, 'settings')));
       checkValues(origin, text, 'settings');
       configs.set(name, { name: basename(name), origin, text });
     }

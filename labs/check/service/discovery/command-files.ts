@@ -7,9 +7,9 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { MIB } from '@mqlab/core/ports/real/file-limits.ts';
 import { type OpenFile, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
-import { utf16Of } from '@mqlab/core/support/text-encoding.ts';
+import { FileDecoder } from '@mqlab/core/support/text-encoding.ts';
 import { attempt } from '../attempt.ts';
-import { OversizedFileError, readTextIfAny } from './text-file.ts';
+import { readTextIfAny, UnsearchedFileError } from './text-file.ts';
 
 export interface CommandFile {
   /** As the command has it. */
@@ -36,7 +36,7 @@ const ADDRESSES_MAX = 10_000;
 /** By path, size and time. The gate asks several times for each job. */
 const excerpts = new Map<string, string | undefined>();
 
-/** @throws OversizedFileError */
+/** @throws UnsearchedFileError */
 export function commandFilesOf(words: readonly string[], cwd: string): CommandFile[] {
   return words.flatMap((word, at): CommandFile | [] => {
     if (!CONFIG_FILE.test(word) || NOT_CONFIG.test(word)) return [];
@@ -49,7 +49,7 @@ export function commandFilesOf(words: readonly string[], cwd: string): CommandFi
       return existsSync(file) ? { path, text: '', note } : [];
     } catch (error) {
       const isData = MAY_BE_DATA.test(path) && ![flag, basename(path)].some((each) => CONFIG_WORD.test(each));
-      const text = isData && error instanceof OversizedFileError ? attempt(() => excerptOf(file)) : undefined;
+      const text = isData && error instanceof UnsearchedFileError ? attempt(() => excerptOf(file)) : undefined;
       if (text === undefined) throw error;
       const note = `${path} is too large for a config file, so it was searched only for brokers as a URL or HOST:PORT.`;
       return { path, text, note };
@@ -60,18 +60,21 @@ export function commandFilesOf(words: readonly string[], cwd: string): CommandFi
 function excerptOf(path: string): string | undefined {
   const { size, mtimeMs } = statSync(path);
   const key = `${path} ${size} ${mtimeMs}`;
-  if (!excerpts.has(key)) excerpts.set(key, withUserFile(path, addressesIn));
+  if (!excerpts.has(key))
+    excerpts.set(
+      key,
+      withUserFile(path, (file) => addressesIn(file, new FileDecoder(path))),
+    );
   return excerpts.get(key);
 }
 
 /** One YAML document for each address, with its key. Undefined if there are too many. */
-function addressesIn(file: OpenFile): string | undefined {
-  const decoder = new TextDecoder(utf16Of(file.read(0, 2)));
+function addressesIn(file: OpenFile, decoder: FileDecoder): string | undefined {
   const found = new Set<string>();
   let count = 0;
   let text = ' '.repeat(2 * CONTEXT_CHARACTERS);
   for (let position = 0; position < file.size; position += MIB) {
-    text = text.slice(-2 * CONTEXT_CHARACTERS) + decoder.decode(file.read(position, MIB), { stream: true });
+    text = text.slice(-2 * CONTEXT_CHARACTERS) + decoder.decode(file.read(position, MIB));
     const end = position + MIB < file.size ? text.length - CONTEXT_CHARACTERS : text.length;
     for (const { index } of text.matchAll(ADDRESS_COLON)) {
       if (index < CONTEXT_CHARACTERS || index >= end) continue;

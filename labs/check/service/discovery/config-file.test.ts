@@ -18,7 +18,7 @@ const FILES = {
 };
 
 test.for(Object.entries(FILES))(
-  'readConfig() reads %s with a BOM, CRLF, tabs, non-breaking spaces, Latin-1 or UTF-16',
+  'readConfig() reads %s with a BOM, CRLF, tabs, non-breaking spaces or UTF-16, and rejects what it cannot decode',
   ([name, text]) => {
     const utf16 = (each: string): Buffer => Buffer.from(each, 'utf16le');
     const forms = [
@@ -27,11 +27,12 @@ test.for(Object.entries(FILES))(
       text.replaceAll('\n', '\r\n'),
       text.replace(/(?<=topic"?): /g, ':\u00a0'),
       text.replaceAll('\n  ', '\n\t'),
-      Buffer.from(text, 'latin1'),
     ];
-    for (const form of [...forms, utf16(text), utf16(`\uFEFF${text}`), utf16(`\uFEFF${text}`).swap16()]) {
+    for (const form of [...forms, utf16(`\uFEFF${text}`), utf16(`\uFEFF${text}`).swap16()]) {
       expect(read(name, form)).toEqual({ topic: 'café', env: { URL: 'http://a/#b' } });
     }
+    for (const form of [Buffer.from(text, 'latin1'), utf16(text)])
+      expect(() => read(name, form)).toThrow('Save the file as UTF-8');
   },
 );
 

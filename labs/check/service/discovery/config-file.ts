@@ -55,7 +55,6 @@ export function readYamlText(
   const fail: Fail = (offset, cause) => {
     throw new CheckSetupError(`${name}, line ${text.slice(0, offset).split('\n').length}: ${cause}.`);
   };
-  if (text.includes('\0')) fail(text.indexOf('\0'), 'expected text, but the file is binary');
   if (text.trimStart().startsWith('```')) fail(text.indexOf('`'), 'remove the lines of the Markdown code fence');
   // Text that was copied from a web page often has no-break spaces.
   text = text.replace(/^[ \u00a0]*(?:["\w.-]+:[ \u00a0]+)?/gm, (start) => start.replaceAll('\u00a0', ' '));

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { attempt } from '../attempt.ts';
-import { readHeadIfAny } from './text-file.ts';
+import { readHeadIfAny, readSearchedHead } from './text-file.ts';
 import { scriptsOf } from './variables.ts';
 
 interface Reach {
@@ -40,7 +40,7 @@ export function reachOf(words: readonly string[], cwd: string): Reach {
         for (const each of scriptsOf([path], base)) scripts.set(path, each);
         continue;
       }
-      const text = head.replace(/^\s*#.*/gm, '');
+      const text = (readSearchedHead(path, SCRIPT_BYTES_MAX) ?? '').replace(/^\s*#.*/gm, '');
       followed.add(path);
       directories.add(dirname(path));
       if (!scripts.has(path)) scripts.set(path, { path, text });

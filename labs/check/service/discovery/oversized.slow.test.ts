@@ -40,7 +40,8 @@ test.for(['bundle.js', 'model.bin', 'pom.xml'])('a large %s does not stop a chec
 });
 
 test('a large data file is searched for brokers to its end, and the check says how', (context) => {
-  const gateWith = (end: string): string => gate(withOversized(context, 'model.json', end), 'app --model model.json');
+  const gateWith = (end: string): string =>
+    gate(directoryWith(context, { 'model.json': ' '.repeat(BYTES - 16) + end }), 'app --model model.json');
   expect(gateWith('{"size":9092}')).toMatch(/^model\.json is too large/);
   for (const end of ['{"bus": "amqp://mq.invalid"}', '{"brokers": ["mq.invalid:31009"]}'])
     expect(() => gateWith(end)).toThrow(/model\.json.*real broker/s);

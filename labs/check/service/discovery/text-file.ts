@@ -1,8 +1,15 @@
 /** The reader of users' files, with the errors of a check. Line ends become `\n`. */
 import { readdirSync, statSync } from 'node:fs';
 import { type FileKind, FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
-import { readUserText, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
-import { decodeText } from '@mqlab/core/support/text-encoding.ts';
+import { type Decode, readUserText, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import {
+  decodeLatin1,
+  decodeLossily,
+  decodeText,
+  EncodingError,
+  FileDecoder,
+  markedEncoding,
+} from '@mqlab/core/support/text-encoding.ts';
 import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
 
@@ -13,22 +20,27 @@ const CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
 };
 
-/** Unlike an invalid file, it is never skipped: the service can read it, and may find a real broker there. */
-export class OversizedFileError extends CheckSetupError {}
+/**
+ * A file is too large, or cannot be read or decoded. Unlike an invalid file, it is never skipped: the service can read
+ * it, and may find a real broker there.
+ */
+export class UnsearchedFileError extends CheckSetupError {}
 
-export function textOf(bytes: Uint8Array): string {
-  return withLineFeeds(decode(bytes));
+/** Spring reads a `.properties` file in ISO 8859-1, as Java specifies. */
+export function decodeConfig(file: string, bytes: Buffer): string {
+  return file.endsWith('.properties') ? decodeLatin1(file, bytes) : decodeText(file, bytes);
 }
 
 /**
  * @param name How errors name the file.
  * @throws CheckSetupError
  */
-export function readNamedText(name: string, path: string, kind: FileKind = 'settings'): string {
+export function readNamedText(name: string, path: string, kind: FileKind = 'settings', decode?: Decode): string {
   try {
     return withLineFeeds(readUserText(path, kind, decode));
   } catch (error) {
-    if (error instanceof FileLimitError) throw new OversizedFileError(`${name}: ${error.reason}`);
+    if (error instanceof FileLimitError || error instanceof EncodingError)
+      throw new UnsearchedFileError(`${name}: ${error.reason}`);
     const { code = '' } = error as NodeJS.ErrnoException;
     throw new CheckSetupError(`${name}: ${CAUSES[code] ?? `cannot be read (${code})`}`);
   }
@@ -36,26 +48,55 @@ export function readNamedText(name: string, path: string, kind: FileKind = 'sett
 
 /**
  * Reads a config file. Undefined if there is none: `.env`, for example, is often the directory of a Python environment.
- * @throws OversizedFileError, also if the file is unreadable.
+ * @throws UnsearchedFileError, if it is too large, or cannot be read or decoded.
  */
 export function readTextIfAny(path: string, kind?: FileKind): string | undefined {
   try {
-    return isFile(path) ? readNamedText(path, path, kind) : undefined;
+    return isFile(path) ? readNamedText(path, path, kind, decodeConfig) : undefined;
   } catch (error) {
     // The service may still read it, for example through sudo or in a container.
     throw uninspected(error as Error);
   }
 }
 
-export function uninspected({ message }: Error): OversizedFileError {
-  return new OversizedFileError(
+export function uninspected({ message }: Error): UnsearchedFileError {
+  return new UnsearchedFileError(
     `${message}.\nThe service was not started, because mqlab cannot search that file for real brokers and secrets.`,
   );
 }
 
-/** The start of a file of any size, such as a bundled script, which gives only hints. */
+/** The start of a file of any size that gives only hints, or that may be binary. */
 export function readHeadIfAny(path: string, bytes = HEAD_BYTES): string | undefined {
-  return isFile(path) ? attempt(() => textOf(withUserFile(path, (file) => file.read(0, bytes)))) : undefined;
+  const head = headOf(path, bytes);
+  return head && withLineFeeds(decodeLossily(head));
+}
+
+/**
+ * The start of a text file of any size that a guard searches, such as a bundled script.
+ * @throws UnsearchedFileError if it cannot be decoded.
+ */
+export function readSearchedHead(path: string, bytes = HEAD_BYTES): string | undefined {
+  const head = headOf(path, bytes);
+  if (head === undefined) return undefined;
+  const text = withoutEmbeddedBinary(path, head);
+  try {
+    return withLineFeeds(path.endsWith('.properties') ? decodeLatin1(path, text) : new FileDecoder(path).decode(text));
+  } catch (error) {
+    throw uninspected(error as Error);
+  }
+}
+
+function withoutEmbeddedBinary(path: string, head: Buffer): Buffer {
+  const nul = head.indexOf(0);
+  if (nul < 2 || markedEncoding(head) !== undefined) return head;
+  // A bundle may have WebAssembly in a string.
+  if (/\.[cm]?js$/.test(path)) return Buffer.from(head.filter((byte) => byte !== 0));
+  // An executable jar or an installer is a shell script with an archive after its last line.
+  return /^#!.*sh\b/.test(head.toString('latin1', 0, nul)) ? head.subarray(0, head.lastIndexOf('\n', nul) + 1) : head;
+}
+
+function headOf(path: string, bytes: number): Buffer | undefined {
+  return isFile(path) ? attempt(() => withUserFile(path, (file) => file.read(0, bytes))) : undefined;
 }
 
 /** False for a pipe, whose content mqlab would take from the service. */
@@ -66,10 +107,6 @@ function isFile(path: string): boolean {
 /** Empty if the directory cannot be read. */
 export function namesIn(directory: string): string[] {
   return attempt(() => readdirSync(directory).sort()) ?? [];
-}
-
-function decode(bytes: Uint8Array): string {
-  return decodeText(bytes, 'windows-1252');
 }
 
 export function withLineFeeds(text: string): string {

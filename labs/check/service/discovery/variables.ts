@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { attempt } from '../attempt.ts';
 import type { Setting } from './application.ts';
 import { parseDotenv } from './settings-files.ts';
-import { readHeadIfAny, readTextIfAny } from './text-file.ts';
+import { readSearchedHead, readTextIfAny } from './text-file.ts';
 
 export const ENVIRONMENT = 'the environment';
 const SCRIPT = /\.([cm]?[jt]s|py|rb|php|go|java|sh)$/;
@@ -80,7 +80,7 @@ export function scriptsOf(words: readonly string[], cwd: string): { readonly pat
     )
     .map((word) => resolve(cwd, word))
     .flatMap((path) => {
-      const text = readHeadIfAny(path);
+      const text = readSearchedHead(path);
       return text === undefined ? [] : { path, text };
     });
 }

@@ -82,7 +82,7 @@ export function parseHistory(text: string, name: string): SavedHistory {
 
 function objectOf(text: string, name: string): Record<string, unknown> {
   const excess = excessOfJson(text);
-  const data = excess === undefined ? attempt(() => JSON.parse(text.replace(/^\ufeff/, ''))) : undefined;
+  const data = excess === undefined ? attempt(() => JSON.parse(text)) : undefined;
   const problem = excess ?? (data === undefined ? 'it is not complete JSON' : undefined);
   if (problem !== undefined && text.includes(`"${FAMILY}`))
     throw new CheckSetupError(`${name} is damaged: ${problem}.`);

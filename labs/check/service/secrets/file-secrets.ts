@@ -8,7 +8,7 @@ import { basename, resolve } from 'node:path';
 import { attempt } from '../attempt.ts';
 import { variableOf } from '../discovery/application.ts';
 import { CONFIG_FILE, CONFIG_WORD } from '../discovery/command-files.ts';
-import { readHeadIfAny, readTextIfAny } from '../discovery/text-file.ts';
+import { readHeadIfAny, readSearchedHead, readTextIfAny } from '../discovery/text-file.ts';
 import { isSecretName, mentionsSecret } from '../protocols/masking.ts';
 import { named } from './classify.ts';
 import type { Variable } from './configured.ts';
@@ -79,7 +79,8 @@ export function secretsBehind([key, value]: Variable, cwd: string, isRead: (path
   const isConfig = CONFIG_WORD.test(key) || CONFIG_WORD.test(basename(value));
   if (!isConfig && !isPointer(name) && !saysSecret(name) && !CONFIG_FILE.test(value)) return [];
   const path = resolve(cwd, value);
-  const head = isRead(path) ? undefined : readHeadIfAny(path, SECRET_FILE_BYTES)?.replace(CERTIFICATE, '').trim();
+  const readHead = CONFIG_FILE.test(value) ? readSearchedHead : readHeadIfAny;
+  const head = isRead(path) ? undefined : readHead(path, SECRET_FILE_BYTES)?.replace(CERTIFICATE, '').trim();
   if (!head || head.includes('\0')) return [];
   if (isConfig || CONFIG_FILE.test(value) || /^[{[]\s*"/.test(head)) {
     const text = attempt(() => readTextIfAny(path)) ?? head;

@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { filesReadBy, type ReadFile } from '@mqlab/core/ports/real/user-files.ts';
+import { decodeLatin1 } from '@mqlab/core/support/text-encoding.ts';
 import { attempt } from '../attempt.ts';
 import type { Setting } from '../discovery/application.ts';
 import { argumentsOf } from '../discovery/brokers/sources.ts';
@@ -24,6 +25,7 @@ const URL_CHARACTERS_MAX = 1024;
 /**
  * @param options With their references resolved. They need not be valid, because an error may quote them.
  * @param configured The values of the service's files, if they have been read.
+ * @throws UnsearchedFileError if a setting names a config file that cannot be decoded.
  */
 export function maskerOf(
   options: ServiceCheck,
@@ -62,7 +64,7 @@ export function maskerOf(
       () => inFiles(configured ?? []),
       () => valuesInCompose(options, exported),
       () => [template].flat().flatMap((path) => inTemplate(path, read(resolve(cwd, path)))),
-      () => (commandConfig === undefined ? [] : inProperties(read(commandConfig))),
+      () => (commandConfig === undefined ? [] : inProperties(commandConfig)),
     ];
     for (const each of readers) values.push(attempt(each) ?? []);
     if (definitions !== undefined) attempt(() => readNamedText(definitions, resolve(cwd, definitions), 'json'));
@@ -73,7 +75,7 @@ export function maskerOf(
     ...inReadFiles(files, services),
   ];
   const names = [topic, effectsTopic, queue, effectsQueue].flatMap((name) => name ?? []);
-  const masker = new Masker([...ambient, ...sources], names);
+  const masker = new Masker([...ambient, ...sources.flatMap(bothReadings)], names);
   masker.add(attempt(() => secretTextsOf(options)) ?? []);
   masker.spare(namesIn(files, sources));
   return masker;
@@ -112,8 +114,14 @@ function inOptions(options: ServiceCheck): Source[] {
   return sources;
 }
 
-function inProperties(text: string): Variable[] {
-  return parseProperties(text).flatMap((document) => [...document]);
+function inProperties(path: string): Variable[] {
+  return parseProperties(readNamedText(path, path, 'settings', decodeLatin1)).flatMap((document) => [...document]);
+}
+
+/** Spring reads a properties file in ISO 8859-1, and Quarkus in UTF-8. The service may print either reading. */
+function bothReadings(source: Source): Source[] {
+  if (!/[\x80-\xff]/.test(source.text) || /[\u0100-\uffff]/.test(source.text)) return [source];
+  return [source, { ...source, text: Buffer.from(source.text, 'latin1').toString() }];
 }
 
 /** A template takes the place of variables, so its values are classified as theirs are. */

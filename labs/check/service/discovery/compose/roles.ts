@@ -6,7 +6,7 @@ import { CheckSetupError } from '../../result.ts';
 import { anyOf } from '../../stores/definition.ts';
 import { SERVERS } from '../../stores/list.ts';
 import { productOf } from '../addresses.ts';
-import { readHeadIfAny } from '../text-file.ts';
+import { readSearchedHead } from '../text-file.ts';
 import type { Project } from './project.ts';
 import { SelectionError } from './selection.ts';
 import type { ComposeService } from './service.ts';
@@ -37,7 +37,8 @@ const BROKER_IMAGES: readonly (readonly [BrokerName, RegExp])[] = [
 /** By its image, also the one that it is built from, and then by its settings and its ports. */
 export function brokerIn(service: ComposeService): BrokerName | undefined {
   const dockerfile = service.dockerfile();
-  const base = [...(readHeadIfAny(dockerfile ?? '') ?? '').matchAll(/^FROM\s+(?:--\S+\s+)*(\S+)/gim)].at(-1)?.[1] ?? '';
+  const base =
+    [...(readSearchedHead(dockerfile ?? '') ?? '').matchAll(/^FROM\s+(?:--\S+\s+)*(\S+)/gim)].at(-1)?.[1] ?? '';
   const byImage = BROKER_IMAGES.find(([, pattern]) =>
     [imageOf(service), withoutTag(base)].some((each) => pattern.test(each)),
   )?.[0];

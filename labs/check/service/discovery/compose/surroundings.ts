@@ -2,7 +2,7 @@
 import { join, relative } from 'node:path';
 import { CheckSetupError } from '../../result.ts';
 import type { Setting } from '../application.ts';
-import { namesIn, OversizedFileError } from '../text-file.ts';
+import { namesIn, UnsearchedFileError } from '../text-file.ts';
 import { type Project, readProject } from './project.ts';
 import { selectProject } from './selection.ts';
 
@@ -40,7 +40,7 @@ function ifValid<T>(read: () => T[]): T[] {
   try {
     return read();
   } catch (error) {
-    if (error instanceof CheckSetupError && !(error instanceof OversizedFileError)) return [];
+    if (error instanceof CheckSetupError && !(error instanceof UnsearchedFileError)) return [];
     throw error;
   }
 }
