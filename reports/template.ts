@@ -148,16 +148,6 @@ export function splitAtHeadings(lines: readonly Line[]): { heading?: Line; lines
   return groups.filter((group) => group.heading !== undefined || !isBlank(group.lines));
 }
 
-/** Splits lines at blank lines. */
-export function paragraphsOf(lines: readonly Line[]): Line[][] {
-  const paragraphs: Line[][] = [[]];
-  for (const line of lines) {
-    if (line.text.trim() === '') paragraphs.push([]);
-    else paragraphs.at(-1)!.push(line);
-  }
-  return paragraphs.filter((paragraph) => paragraph.length > 0);
-}
-
 /** Parses a section that consists of `- KEY = VALUE` lines. */
 export function pairsOf(text: QuestionText, name: PartName, problems: string[]): [key: string, value: string][] {
   return (text.parts.get(name)?.lines ?? []).flatMap(({ number, text: line }): [string, string][] => {

@@ -86,26 +86,3 @@ function withoutConstants(names: readonly string[], table: Table): Table {
   const kept = <T>(cells: readonly T[]): T[] => cells.filter((_, at) => keeps[at]);
   return { ...table, columns: kept(table.columns), rows: table.rows.map(kept) };
 }
-
-export function diskTable(taken: CapacityMeasured): Table {
-  return {
-    title: 'Disk usage per record',
-    columns: [
-      { name: 'Compression' },
-      { name: 'Records', align: 'right' },
-      { name: 'Payload', unit: 'B per record', align: 'right' },
-      { name: 'Segments', unit: 'B per record', align: 'right' },
-      { name: 'Indexes', unit: 'B per record', align: 'right' },
-      { name: 'Factor', align: 'right' },
-    ],
-    rows: taken.disk.map(({ compression, records, valueBytes, logBytes, indexBytes }) => [
-      compression,
-      records,
-      valueBytes / records,
-      Number((logBytes / records).toPrecision(4)),
-      Number((indexBytes / records).toPrecision(2)),
-      Number(((logBytes + indexBytes) / valueBytes).toPrecision(3)),
-    ]),
-    note: `Payload: ${taken.payload}. Whole batches are compressed, so the ratio depends on how similar the records are.`,
-  };
-}

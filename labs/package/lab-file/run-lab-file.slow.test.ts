@@ -1,5 +1,6 @@
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
+import { parse, read } from '../../docs/test/markdown.ts';
 import { labText, written } from '../../kit/user-lab/test/lab-files.ts';
 import { runLabFile } from './run-lab-file.ts';
 
@@ -27,4 +28,13 @@ test.each([
   ['a misspelled option', {}, { run: 1 }, 'options.run'],
 ])('runLabFile rejects %s', async (_, parts, options, message) => {
   await expect(runLabFile(written({ 'own.mjs': labText(parts) }), options as never)).rejects.toThrow(message);
+});
+
+test("each lab file in the manual's experiments page gets its expected verdicts", async () => {
+  const labs = parse(read('labs/docs/experiments.md')).blocks.filter(({ content }) => content.includes('defineLab('));
+  expect(labs).not.toEqual([]);
+  for (const { content } of labs) {
+    const { ok, text } = await runLabFile(written({ 'own.mjs': content }), { runs: 5, threads: 1 });
+    expect(ok, text).toBe(true);
+  }
 });

@@ -92,5 +92,3 @@ export function der(tag: number, ...parts: readonly Buffer[]): Buffer {
   bytes[0] = tag;
   return bytes;
 }
-
-export const derOid = (value: string): Buffer => Buffer.from(new ObjectIdentifier({ value }).toBER());

@@ -7,7 +7,7 @@ import { groupBy } from '../group-by.ts';
 import { isColumnOf, rowOf, withoutColumns } from '../judge/columns.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { isFaultless as onlyLoads } from '../plan/fault.ts';
-import type { EffectResult, RetryPolicy, ServiceResult, TriedFault, Violation } from '../result.ts';
+import type { EffectResult, RetryPolicy, ServiceResult, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { counted } from '../rig/effect-source.ts';
 import { kindOf, kindsText } from './fault-words.ts';
@@ -234,17 +234,6 @@ export function unjudgedLines({
       ];
     },
   );
-}
-
-function triedByKind({ runs }: ServiceResult): Map<string, TriedFault[]> {
-  const tried = runs.filter(({ outcome }) => outcome !== 'untried');
-  return groupBy(tried, ({ kind }) => kind);
-}
-
-/** For example `kill-after at REDIS_ADDR#1, OffsetCommit#1`. */
-export function triedLines(result: ServiceResult): [kind: string, points: string][] {
-  const pointOf = ({ fault, kind }: TriedFault): string => fault.slice(kind.length + 1);
-  return [...triedByKind(result)].map(([kind, tried]) => [kind, tried.map(pointOf).join(', ')]);
 }
 
 export function jobsLines({ jobs, violations }: ServiceResult): string[] {
