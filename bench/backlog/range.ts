@@ -1,7 +1,7 @@
 /** The least and the most drain time that the errors of a measurement and of its history allow. */
 
 import { largest } from '@mqlab/core/support/lists.ts';
-import { DAY_SECONDS } from '../capacity/estimate/inputs.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import type { History } from './history/findings.ts';
 import type { Partition } from './model/backlog.ts';
 import { atSpeed, type Consumer, type Load, produceRateOf, secondsOf } from './model/consumer.ts';

@@ -1,12 +1,13 @@
 /** What is known about a backlog, from the user's numbers, saved readings or a sample of a live group. */
 
 import { largest } from '@mqlab/core/support/lists.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import type { History, HistoryNoteKind } from './history/findings.ts';
 import type { Backlog, FrequentKey } from './model/backlog.ts';
 import type { OmissionKind } from './omissions.ts';
 
 /** Kafka's default. */
-export const RETENTION_SECONDS_DEFAULT = 7 * 86_400;
+export const RETENTION_SECONDS_DEFAULT = 7 * DAY_SECONDS;
 
 /** The values that the user may give in either case. They replace what a cluster reports. */
 export interface Given {

@@ -1,11 +1,11 @@
 /** Runs the capacity model for the flags of `mqlab capacity`. The summary, the JSON and the report show the result. */
 
-import { parseGrowth, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
+import { DAY_SECONDS, parseGrowth, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { concat, en, inEnglish } from '@mqlab/reports/language/bilingual.ts';
 import { adviceOf } from './advice.ts';
 import { assumedOf } from './assumed.ts';
-import { type CapacityInputs, DAY_SECONDS } from './estimate/inputs.ts';
+import type { CapacityInputs } from './estimate/inputs.ts';
 import { assumedBatching, cpuNotes, hardwareNote, priceNotes, sourceOf } from './input/assumptions.ts';
 import { type Calibrated, calibratedByMetrics, calibratedByTest } from './input/calibration.ts';
 import { chooseConstants } from './input/constants.ts';

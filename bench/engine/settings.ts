@@ -15,6 +15,7 @@ import { isClientSecuritySetting } from '@mqlab/core/client/security-settings.ts
 import { ConfigError } from '@mqlab/core/client/settings.ts';
 import { TOPIC_CONFIGS } from '@mqlab/core/log/log-config.ts';
 import { isProviderSetting } from '@mqlab/core/security/config-providers.ts';
+import { DAY_MS } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';
 import type { GeneratorKind } from './estimate.ts';
@@ -39,7 +40,6 @@ export function namesIn(scope: Scope): string[] {
     : [...Object.keys(CLIENT_SETTINGS[scope]), ...CLIENT_SETTINGS.ignored];
 }
 
-const DAY_MS = 24 * 3_600_000;
 const FIXED: readonly (readonly [names: RegExp, why: string])[] = [
   [/^bootstrap\.servers$/, 'only --bootstrap-server chooses the cluster'],
   [/^client\.id$/, `the test uses ${CLIENT_ID}, so that it cannot use up an application's quota`],

@@ -1,5 +1,6 @@
 import { brokerConfigDefinition } from '../config/broker-config-lookup.ts';
 import { type ConfigDefinition, parseConfig } from '../config/config-definition.ts';
+import { javaDurationMs } from '../support/java-duration.ts';
 
 /**
  * The definitions of group configs (KIP-848, KIP-932, KIP-1071), with the broker settings that provide their defaults
@@ -106,22 +107,5 @@ export function boundedGroupValue(
 export function autoOffsetResetOf(text: string): 'earliest' | 'latest' | number | null {
   const value = text.trim();
   if (value === 'earliest' || value === 'latest') return value;
-  return value.startsWith(BY_DURATION) ? durationMsOf(value.slice(BY_DURATION.length)) : null;
-}
-
-const DURATION = /^\+?P(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)(?:[.,](\d{0,9}))?S)?)?$/i;
-
-/** Parses a non-negative ISO 8601 duration whose largest unit is days, such as `P2DT3H4M5.5S`. */
-function durationMsOf(text: string): number | null {
-  const found = DURATION.exec(text);
-  if (found === null || found.slice(1).every((part) => part === undefined)) return null;
-  const [days, hours, minutes, seconds] = found.slice(1, 5).map((part) => Number(part ?? 0)) as [
-    number,
-    number,
-    number,
-    number,
-  ];
-  const fractionMs = Math.floor(Number(`0.${found[5] || '0'}`) * 1000);
-  const durationMs = (((days * 24 + hours) * 60 + minutes) * 60 + seconds) * 1000 + fractionMs;
-  return Number.isSafeInteger(durationMs) ? durationMs : null;
+  return value.startsWith(BY_DURATION) ? javaDurationMs(value.slice(BY_DURATION.length)) : null;
 }

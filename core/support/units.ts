@@ -8,10 +8,11 @@ import { inDigits } from './numerals.ts';
 import { UsageError } from './usage-error.ts';
 
 const QUANTITY_MAX = 1e18;
-const DAY = 86_400;
+export const DAY_SECONDS = 86_400;
+export const DAY_MS = 1000 * DAY_SECONDS;
 /** A twelfth of a year, which is the 730 hours that providers bill. */
-export const MONTH_SECONDS = (365 * DAY) / 12;
-export const YEAR_SECONDS = 365 * DAY;
+export const MONTH_SECONDS = (365 * DAY_SECONDS) / 12;
+export const YEAR_SECONDS = 365 * DAY_SECONDS;
 
 const NUMBER = /^((?:[1-9]\d{0,2}(?:[,_' ]\d{3})+(?!\d)|\d+)(?:\.\d+)?|\.\d+)(e[+-]?\d+)?\s*(.*)$/i;
 
@@ -102,8 +103,8 @@ const TIME_UNITS: readonly (readonly [name: RegExp, seconds: number])[] = [
   [/^(m(in(ute)?s?)?|分钟?)$/, 60],
   [/^刻钟$/, 900],
   [/^(h((ou)?rs?)?|hourly|个?(小时|钟头)|时)$/, 3600],
-  [/^(d(ays?)?|daily|天|日)$/, DAY],
-  [/^(w(ee)?ks?|w|weekly|周|个?星期)$/, 7 * DAY],
+  [/^(d(ays?)?|daily|天|日)$/, DAY_SECONDS],
+  [/^(w(ee)?ks?|w|weekly|周|个?星期)$/, 7 * DAY_SECONDS],
   [/^(mos?|mon(ths?)?|monthly|个?月)$/, MONTH_SECONDS],
   [/^(quarter(s|ly)?|个?季度?)$/, 3 * MONTH_SECONDS],
   [/^(y((ea)?rs?)?|yearly|annual(ly)?|annum|yoy|年)$/, YEAR_SECONDS],
@@ -164,20 +165,19 @@ export function parseLinkSpeed(name: string, text: string): number {
   return rate > 0 && rate <= QUANTITY_MAX ? rate : parseRate(name, text);
 }
 
-const ISO_DURATION = /^P(?:([\d.]+)Y)?(?:([\d.]+)M)?(?:([\d.]+)W)?(?:([\d.]+)D)?(?:T(\d[\d.HMS]*))?$/;
+const ISO_DURATION = /^P([\d.YMWD]*)(?:T(\d[\d.HMS]*))?$/;
 
-/** Grafana shows durations as `1 hour, 30 minutes` and as `01:30:00`. */
+/** Spells out ISO 8601's `P1MT12H`, and Grafana's `1 hour, 30 minutes` and `01:30:00`. */
 function withTimeUnits(text: string): string {
   return normalized(text)
+    .replace(ISO_DURATION, (_, date, time = '') => (date.replace('M', 'mo') + time).toLowerCase())
     .replace(/(\d+):([0-5]\d):([0-5]\d)$/, '$1h$2m$3s')
     .replace(/(?<=[a-z])(,| and) (?=\d)/gi, ' ');
 }
 
 /** Parses `3d`, `1.5 days`, `1d12h`, `604800000ms`, `6months`, `半小时` or `P7D` into seconds. Rejects `1M`. */
 export function durationSeconds(flag: string, text: string): number {
-  const iso = ISO_DURATION.exec(text.trim());
-  const date = ['y', 'mo', 'w', 'd'].map((unit, i) => (iso?.[i + 1] === undefined ? '' : iso[i + 1] + unit));
-  let rest = iso === null ? withTimeUnits(text) : date.join('') + (iso[5]?.toLowerCase() ?? '');
+  let rest = withTimeUnits(text);
   let seconds = 0;
   do {
     const [value, after] = split(rest);

@@ -7,7 +7,7 @@
 
 import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { median } from '@mqlab/core/support/statistics.ts';
-import { DAY_SECONDS } from '../../capacity/estimate/inputs.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import type { Cycle } from '../model/backlog.ts';
 import { trafficUntil } from '../model/cycle.ts';
 import { before, type Curve, geometric, increaseOf, listOf, spanOf } from './curve.ts';

@@ -2,7 +2,7 @@
 
 import { largest, sum } from '@mqlab/core/support/lists.ts';
 import { median } from '@mqlab/core/support/statistics.ts';
-import { DAY_SECONDS } from '../../capacity/estimate/inputs.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { POLL_INTERVAL_SECONDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import { nameOf, type Partition } from '../model/backlog.ts';
 import { lagOf, produceRateOf } from '../model/consumer.ts';

@@ -2,7 +2,7 @@
 
 import { largest, maxBy } from '@mqlab/core/support/lists.ts';
 import { median } from '@mqlab/core/support/statistics.ts';
-import { DAY_SECONDS } from '../../capacity/estimate/inputs.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import type { Cycle, Point } from '../model/backlog.ts';
 import { cycleOf } from '../model/cycle.ts';
 import { indexAfter } from '../model/points.ts';

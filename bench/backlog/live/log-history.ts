@@ -7,7 +7,7 @@ import { partValue } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { largest, sum } from '@mqlab/core/support/lists.ts';
-import { DAY_SECONDS } from '../../capacity/estimate/inputs.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { type Arrivals, arrivalsOf, errorOf, RESOLUTION, scaledBy } from '../history/arrivals.ts';
 import { type Curve, increaseOf, listOf } from '../history/curve.ts';
 import { delayOf } from '../history/delay.ts';

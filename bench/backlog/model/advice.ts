@@ -1,6 +1,7 @@
 /** Sizes each remedy for a deadline, and recommends the simplest one that meets it. */
 
 import { largest, maxBy } from '@mqlab/core/support/lists.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import type { Backlog } from './backlog.ts';
 import { utilizationOf } from './consumer.ts';
 import { consumersMax, loadOf, strideOf } from './layouts.ts';
@@ -33,7 +34,6 @@ export interface Advice {
   readonly fastest: Remedy | null;
 }
 
-const DAY_SECONDS = 86_400;
 const DEADLINE_SECONDS_MAX = 7 * DAY_SECONDS;
 /** The consumers may be stopped for this long while a remedy is deployed. */
 export const DEPLOY_SECONDS = 3600;

@@ -6,6 +6,7 @@
  */
 
 import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import type { Partition, Point, Retention, Topic } from './backlog.ts';
 import { type Consumer, type Load, produceRateOf, progressAt, recordsUntil, secondsOf } from './consumer.ts';
 import { bendsOf } from './cycle.ts';
@@ -24,7 +25,7 @@ export interface Loss {
 }
 
 /** Ten years stand for "never". */
-const HORIZON_SECONDS = 10 * 365 * 86_400;
+const HORIZON_SECONDS = 10 * 365 * DAY_SECONDS;
 const TIMES = 32;
 
 /** Null if every record is read in time. */

@@ -1,8 +1,8 @@
 /** The parts of the answer that come from history: what was observed, the traffic, the skew and slow members. */
 
 import { maxBy } from '@mqlab/core/support/lists.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatInstant } from '@mqlab/reports/format.ts';
-import { DAY_SECONDS } from '../../capacity/estimate/inputs.ts';
 import { type Forecast, isRabbitMq } from '../forecast.ts';
 import type { Arrivals } from '../history/arrivals.ts';
 import { keepsRising } from '../history/delay.ts';

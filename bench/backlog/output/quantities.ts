@@ -1,4 +1,6 @@
 /** Formats the numbers of a forecast. */
+
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 
 export const count = (value: number): string => formatNumber(Math.round(value));
@@ -14,11 +16,11 @@ export const atMost = (value: number): string => {
 export const size = (bytes: number): string => formatQuantity(bytes, 'bytes').replace('\u00a0', ' ');
 export const percent = (share: number): string => `${about(share * 100)}%`;
 
-const UNIT_SECONDS = { s: 1, min: 60, h: 3600, days: 86_400 } as const;
+const UNIT_SECONDS = { s: 1, min: 60, h: 3600, days: DAY_SECONDS } as const;
 export type TimeUnit = keyof typeof UNIT_SECONDS;
 
 export function timeUnitOf(seconds: number): readonly [unit: TimeUnit, seconds: number] {
-  const unit = seconds < 120 ? 's' : seconds < 3600 ? 'min' : seconds < 2 * 86_400 ? 'h' : 'days';
+  const unit = seconds < 120 ? 's' : seconds < 3600 ? 'min' : seconds < 2 * DAY_SECONDS ? 'h' : 'days';
   return [unit, UNIT_SECONDS[unit]];
 }
 

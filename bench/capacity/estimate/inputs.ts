@@ -1,3 +1,5 @@
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
+
 /** The workload to plan for. */
 export interface CapacityInputs {
   readonly users: number;
@@ -22,8 +24,6 @@ export interface CapacityInputs {
   /** The producers' compression type, which is also the format on disk. */
   readonly compression: string;
 }
-
-export const DAY_SECONDS = 86_400;
 
 /** The usual interview example. Inputs that it does not specify have the planner's defaults. */
 export const EXAMPLE_INPUTS: CapacityInputs = {

@@ -1,4 +1,6 @@
 /** The capacity model for a load in users and messages, on the default instance type. The functions are pure. */
+
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { inEnglish } from '@mqlab/reports/language/bilingual.ts';
 import { RECORDED_CONSTANTS } from '../measurement/kafka/recorded.ts';
 import { CATALOG, DEFAULT_INSTANCE } from '../model/catalog.ts';
@@ -10,7 +12,7 @@ import { sizeCluster } from '../model/size-cluster.ts';
 import { MODEL_LIMITS, planWarnings, validationText } from '../model/warnings.ts';
 import { violationsOf } from '../providers/limits.ts';
 import { type Figures, withFallback } from './figures.ts';
-import { type CapacityInputs, DAY_SECONDS } from './inputs.ts';
+import type { CapacityInputs } from './inputs.ts';
 import { constantsOfLoadTest, disturbanceNotes, hasThroughput, withLoadTestLines } from './measured-limits.ts';
 import type { PlanSection } from './plan-line.ts';
 

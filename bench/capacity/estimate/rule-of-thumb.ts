@@ -2,7 +2,9 @@
  * A common rule of thumb for sizing Kafka (claims C80 to C83), with the constants that it assumes. Results are not
  * rounded unless the name says so.
  */
-import { type CapacityInputs, DAY_SECONDS } from './inputs.ts';
+
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
+import type { CapacityInputs } from './inputs.ts';
 
 /** The assumed throughput of one broker. */
 export const RULE_BROKER_BYTES_PER_SECOND = 100e6;

@@ -2,6 +2,7 @@
 
 import { inDigits } from '@mqlab/core/support/numerals.ts';
 import {
+  DAY_SECONDS,
   durationSeconds,
   isUnlimited,
   isZero,
@@ -13,7 +14,7 @@ import {
   YEAR_SECONDS,
 } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { DAY_SECONDS, PLAN_INPUTS } from '../estimate/inputs.ts';
+import { PLAN_INPUTS } from '../estimate/inputs.ts';
 import { COMPRESSIONS, type Compression } from '../model/constants.ts';
 import { CENTURY_SECONDS } from '../model/growth.ts';
 import type { TopicLoad } from '../model/question.ts';

@@ -2,6 +2,8 @@
  * Compares the cheapest configuration with the next ones, and with designs that the user must choose: tiered storage,
  * follower fetching, and the provider's other product.
  */
+
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { withTieredStorage } from '../providers/limits.ts';
 import { PROVIDERS, providerOfHardware } from '../providers/providers.ts';
 import { throughputMax, withVolume } from '../providers/volume.ts';
@@ -26,7 +28,7 @@ export interface Optimized {
 }
 
 /** Long enough that consumers read from the brokers after an outage overnight. */
-export const LOCAL_RETENTION_SECONDS = 86_400;
+export const LOCAL_RETENTION_SECONDS = DAY_SECONDS;
 const RUNNERS_UP = 2;
 /** A change of design that saves less is not worth a line. */
 const SAVING_MIN = 0.01;

@@ -1,6 +1,7 @@
 /** Converts topics into the demand on the whole cluster. Only `demandOn` depends on the number of brokers. */
 
 import { sum } from '@mqlab/core/support/lists.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { cpuScaleOf, limitCoresOf } from '../cpu/limit/limit-model.ts';
 import { coresSavedByCombining, cpuOfTopic } from '../cpu/usage/usage-model.ts';
 import type { Constants } from './constants.ts';
@@ -75,7 +76,7 @@ export interface Demand {
 }
 
 /** Kafka's default `segment.ms`. */
-export const SEGMENT_SECONDS = 7 * 86_400;
+export const SEGMENT_SECONDS = 7 * DAY_SECONDS;
 /** With the default `min.cleanable.dirty.ratio` of 0.5, a log reaches twice its compacted size before it is cleaned. */
 const DIRTY_FACTOR = 2;
 /** A cleaning then reads the new half, reads the whole log, and writes the compacted half. */

@@ -1,6 +1,8 @@
 /** The lines of a plan that are not calculated: its inputs and the controllers. */
+
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { borrowed, given } from '../estimate/figures.ts';
-import { type CapacityInputs, DAY_SECONDS } from '../estimate/inputs.ts';
+import type { CapacityInputs } from '../estimate/inputs.ts';
 import { calc, line, type PlanLine, type PlanSection } from '../estimate/plan-line.ts';
 import { CONTROLLERS } from './cost.ts';
 import type { Question } from './question.ts';

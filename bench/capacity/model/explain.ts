@@ -4,9 +4,9 @@
  * Invariant: the names of the lines are part of the JSON output and never change.
  */
 
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { borrowed, derived, given } from '../estimate/figures.ts';
-import { DAY_SECONDS } from '../estimate/inputs.ts';
 import { calc, line, type PlanLine, type PlanSection, thumb } from '../estimate/plan-line.ts';
 import { RULE_CACHED_SHARE, RULE_HEAP_BYTES, RULE_SEGMENT_BYTES, ruleOfThumb } from '../estimate/rule-of-thumb.ts';
 import { cacheBytes, heapBytes } from './constraints.ts';

@@ -1,10 +1,10 @@
 /** What a reader of a plan must know before relying on it. */
 
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
 import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import { ORDERS } from '../../common/workload/orders.ts';
 import { cpuScaleOf, LIMIT_COSTS } from '../cpu/limit/limit-model.ts';
-import { DAY_SECONDS } from '../estimate/inputs.ts';
 import { needsStoragePlugin, volumeNearLimit } from '../providers/limits.ts';
 import { SAMPLE_RECORDS } from './constants.ts';
 import { cacheBytes, diskReadsOf, sustainedCores, usageOf } from './constraints.ts';

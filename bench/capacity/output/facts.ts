@@ -1,5 +1,6 @@
 /** The labeled lines of a plan, before and after its table of constraints. */
 
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, concat, en, joined, type Part } from '@mqlab/reports/language/bilingual.ts';
 import { ruleOfThumb } from '../estimate/rule-of-thumb.ts';
@@ -201,7 +202,7 @@ function smallerClusters(question: Question, brokers: number): Bilingual | null 
     ['--disk-size 16TB', { ...question, hardware: { ...hardware, diskBytes: 16e12, disks: 1 } }],
     [
       en`tiered storage (--local-retention 1d)`.zh`分层存储（--local-retention 1d）`,
-      { ...question, topics: withTieredStorage(topics, 86_400, hardware) },
+      { ...question, topics: withTieredStorage(topics, DAY_SECONDS, hardware) },
     ],
   ];
   const ways = alternatives

@@ -1,6 +1,6 @@
 /** What to order, what it costs and what else would do, for the summary, the report and the JSON. */
 
-import { secondsPer, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
+import { DAY_SECONDS, secondsPer, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, concat, en, joined, type Part } from '@mqlab/reports/language/bilingual.ts';
 import { dependsOnCpu, isCpuMinor, isSoonOutgrown, proposalText } from '../advice.ts';
@@ -189,7 +189,9 @@ export function outgrownText(answer: Answer): Bilingual | null {
   const { outlook, advice, question } = answer;
   const { seconds, limitedBy } = outlook!.exhaustion!;
   const when =
-    seconds < 86_400 ? en`within a day`.zh`一天内就会` : en`in ${duration(seconds)}`.zh`将在${duration(seconds)}后`;
+    seconds < DAY_SECONDS
+      ? en`within a day`.zh`一天内就会`
+      : en`in ${duration(seconds)}`.zh`将在${duration(seconds)}后`;
   const { nextYear } = advice;
   const more = nextYear && firstUnmet(nextYear.question, nextYear.brokers) ? en`more partitions`.zh`更多分区` : null;
   const needed = nextYear && joined([more, proposalText(nextYear, question)], ' and ');
@@ -218,7 +220,7 @@ export function growthText(answer: Answer): Bilingual | null {
     return en`${start}, no constraint reaches its limit within a century`.zh`${start}，一百年内都不会到上限`;
   const [{ seconds }, limit] = [exhaustion, limitText(exhaustion.limitedBy)];
   if (seconds === 0) return en`${limit} already exceeds its limit at today's load`.zh`当前负载下，${limit}已经超限`;
-  if (seconds >= 86_400)
+  if (seconds >= DAY_SECONDS)
     return en`${start}, ${limit} is the first to reach its limit, in ${duration(seconds)}`
       .zh`${start}，${limit}将在${duration(seconds)}后最先到上限`;
   return en`${start}, ${limit} is at its limit within a day. Use --horizon to size for a later time`

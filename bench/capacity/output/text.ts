@@ -1,6 +1,6 @@
 /** Formats the quantities of a capacity plan. */
 
-import { MONTH_SECONDS, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
+import { DAY_SECONDS, MONTH_SECONDS, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
 import { counted, formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { percent, quantity, rate, size } from '../../common/measure/quantities.ts';
@@ -14,7 +14,7 @@ export { counted, percent, quantity, rate, size };
 export function duration(seconds: number): Bilingual {
   if (seconds >= YEAR_SECONDS) return count(seconds / YEAR_SECONDS, 'year');
   if (seconds >= 3 * MONTH_SECONDS) return count(seconds / MONTH_SECONDS, 'month');
-  if (seconds >= 2 * 86_400) return count(seconds / 86_400, 'day');
+  if (seconds >= 2 * DAY_SECONDS) return count(seconds / DAY_SECONDS, 'day');
   return seconds === 3600 ? en`1 h`.zh`1 小时` : { en: quantity(seconds, 's'), zh: shortDuration(seconds).zh };
 }
 

@@ -1,5 +1,6 @@
 /** Checks a plan against what its provider sells. */
 
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
 import { isTiered } from '../model/demand.ts';
@@ -64,7 +65,7 @@ export function designViolations({ hardware, zones, topics }: Question): Violati
   if (provider === undefined) return [];
   const { replicas, tieredRetentionSecondsMin, volume } = provider;
   const untierable = topics.find((topic) => isTiered(topic) && (volume === null || !canBeTiered(topic, provider)));
-  const days = tieredRetentionSecondsMin / 86_400;
+  const days = tieredRetentionSecondsMin / DAY_SECONDS;
   return violations(
     [
       [

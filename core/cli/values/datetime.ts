@@ -1,3 +1,4 @@
+import { javaDurationMs } from '../../support/java-duration.ts';
 import { UsageError } from '../../support/usage-error.ts';
 
 /** Parses ISO 8601 times and durations, as Kafka's scripts do. The default time zone is UTC. */
@@ -22,12 +23,9 @@ export function timeOf(flag: string, text: string): number {
   return date.getTime() - sign * (Number(zoneHours || 0) * 60 + Number(zoneMinutes || 0)) * 60_000;
 }
 
-const DURATION = /^P(?=.)(?:(\d+)D)?(?:T(?=.)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d{1,9})?)S)?)?$/i;
-
 /** Parses a duration such as `P1DT2H30M` to milliseconds. */
 export function durationOf(flag: string, text: string): number {
-  const match = DURATION.exec(text.trim());
-  if (match === null) throw new UsageError(`${flag} ${text}: expected PnDTnHnMnS, such as PT1H30M or P7D`);
-  const [days, hours, minutes, seconds] = match.slice(1).map((part) => Number(part ?? 0)) as number[];
-  return Math.round((((days! * 24 + hours!) * 60 + minutes!) * 60 + seconds!) * 1000);
+  const ms = javaDurationMs(text.trim());
+  if (ms === null) throw new UsageError(`${flag} ${text}: expected PnDTnHnMnS, such as PT1H30M or P7D`);
+  return ms;
 }

@@ -1,10 +1,9 @@
 /** The lab's parameters: the planner's workload, with the names and defaults of `mqlab capacity`. */
-import { type CapacityInputs, DAY_SECONDS, PLAN_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { type CapacityInputs, PLAN_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { COMPRESSIONS } from '@mqlab/bench/capacity/model/constants.ts';
+import { DAY_MS, DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type LabParameters, type ParameterValues, withDefaults } from '../../kit/parameters/parameter.ts';
-
-const DAY_MS = DAY_SECONDS * 1000;
 
 export const PARAMETERS = {
   users: { about: { en: 'Daily active users.', zh: '日活用户数。' }, min: 1, max: 1e10, default: PLAN_INPUTS.users },

@@ -1,11 +1,12 @@
 import { type Figures, measured } from '@mqlab/bench/capacity/estimate/figures.ts';
-import { DAY_SECONDS, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
+import { EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/estimate/rule-of-thumb.ts';
 import { measuredSizes, writeRecordsPerSecond } from '@mqlab/bench/capacity/estimate/write-model.ts';
 import type { SizeMeasured } from '@mqlab/bench/capacity/measurement/measure.ts';
 import { kneeOf } from '@mqlab/bench/capacity/measurement/measured-figures.ts';
 import { RECORDED_FIGURES } from '@mqlab/bench/capacity/measurement/recorded.ts';
 import type { LoadResult } from '@mqlab/bench/internal/load/run-load.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { expect, test } from 'vitest';
 import { judgeClaims } from './conclusions.ts';
 import { peakHourFactor } from './peak-hour.ts';

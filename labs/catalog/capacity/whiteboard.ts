@@ -4,9 +4,9 @@
  * Invariant: each line is calculated from the rounded numbers that the reader sees, so a calculator gives the same
  * result. The lines are shown only if they arrive at the planner's results, with as few digits as that takes.
  */
-import { DAY_SECONDS } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { PARTITION_DISK_SHARE, roundUp, SEGMENT_SECONDS } from '@mqlab/bench/capacity/model/demand.ts';
 import { DEFAULT_POLICY } from '@mqlab/bench/capacity/model/question.ts';
+import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import type { RunLesson } from '@mqlab/reports/run-data.ts';
 import type { RunValues } from '../../kit/summary.ts';

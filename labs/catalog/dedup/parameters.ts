@@ -1,7 +1,7 @@
 /** The lab's parameters. Together they describe one redelivery. Without any, the lab searches all strategies. */
-import type { LabParameters, ValuesOf } from '../../kit/parameters/parameter.ts';
 
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '@mqlab/core/support/units.ts';
+import type { LabParameters, ValuesOf } from '../../kit/parameters/parameter.ts';
 
 export const PARAMETERS = {
   strategy: {

@@ -5,7 +5,7 @@
  */
 
 import { largest } from '@mqlab/core/support/lists.ts';
-import { durationSeconds } from '@mqlab/core/support/units.ts';
+import { DAY_SECONDS, durationSeconds } from '@mqlab/core/support/units.ts';
 import { withoutCredentials } from '../../../common/cleanup/command-line.ts';
 import { type Labels, type Query, type Sample, withWarnings } from '../../../common/prometheus/query.ts';
 import { Reader } from '../../../common/prometheus/reader.ts';
@@ -31,7 +31,7 @@ const STALE_SECONDS = 300;
 const POLL_SECONDS_MAX = 60;
 const SCRAPE_SECONDS_MAX = 10;
 /** A topic whose series ended this long ago is no longer the group's. */
-const RETIRED = { idle: 3600, behind: 86_400 } as const;
+const RETIRED = { idle: 3600, behind: DAY_SECONDS } as const;
 
 type TrackFor = (labels: Labels) => Track;
 

@@ -7,8 +7,6 @@ export interface Stamp {
   readonly frame: string;
 }
 
-export const DAY = 86_400;
-
 const MONTHS = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');
 const MONTH = new RegExp(`\\b(${MONTHS.join('|')})(?:r?uary|ch|il|e|y|ust|t|t?ember|ober)?\\b`, 'i');
 const WEEKDAY = /\b(mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?\b|(星期|周)./i;

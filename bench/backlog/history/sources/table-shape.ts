@@ -1,11 +1,11 @@
 /** Finds the delimiter, the header and the time column of a table from its first lines. */
 
-import { secondsPer } from '@mqlab/core/support/units.ts';
+import { DAY_SECONDS, secondsPer } from '@mqlab/core/support/units.ts';
 import { parse } from 'csv-parse/sync';
 import { delimitersOf } from '../../../common/records-file/dialect.ts';
 import { isCount, isMissing, isQuantity } from './counts.ts';
 import { meaningOf, spaced } from './series-names.ts';
-import { DAY, exactStamp, leadingStamp, type Stamp, stampOf } from './stamps.ts';
+import { exactStamp, leadingStamp, type Stamp, stampOf } from './stamps.ts';
 
 export type Cells = readonly string[];
 
@@ -82,7 +82,7 @@ export function stampOfCell(cell: string, column: string): Stamp | null {
   const value = Number(digits.replace(',', '.'));
   const unit = secondsPer(suffix || spaced(column).split(' ').at(-1)!);
   if (unit > 0) return exactStamp(value * unit, 'elapsed');
-  return value > 40_000 && value < 55_000 ? exactStamp(Math.round((value - SERIAL_1970) * DAY), 'local') : null;
+  return value > 40_000 && value < 55_000 ? exactStamp(Math.round((value - SERIAL_1970) * DAY_SECONDS), 'local') : null;
 }
 
 export function shapeOf(head: readonly string[], delimiters: 'delimited' | 'spaces'): Shape | null {

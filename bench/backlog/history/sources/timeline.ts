@@ -1,8 +1,7 @@
 /** Gives each reading its time in seconds, from the written times or from `--interval`. */
-import { durationSeconds } from '@mqlab/core/support/units.ts';
+import { DAY_SECONDS, durationSeconds } from '@mqlab/core/support/units.ts';
 import { errorAt, type Remark, where } from './messages.ts';
 import type { Moment, Sheet } from './sheet.ts';
-import { DAY } from './stamps.ts';
 
 export interface Timeline {
   /** One for each row of the sheet, in any order. */
@@ -60,14 +59,16 @@ function dateOrders(moments: readonly Moment[], frame: string): number[][] {
     throw errorAt(moments[row]!, `day and month are in another order than in the dates before. ${USE_ISO}`);
   }
   if (frame === 'yearless')
-    orders = orders.map((times) => times.map((time) => modulo(time - times[0]! + 182 * DAY, 365 * DAY) + times[0]!));
+    orders = orders.map((times) =>
+      times.map((time) => modulo(time - times[0]! + 182 * DAY_SECONDS, 365 * DAY_SECONDS) + times[0]!),
+    );
   const steps = orders.map(stepsOf);
   const differs = steps[0]!.findIndex((step, at) => steps.some((each) => Math.abs(each[at]! - step) > 1));
   if (differs < 0) return orders;
   // Readings that continue evenly through midnight have not skipped a month.
   const even = orders.filter((_, order) => {
     const sizes = steps[order]!.map(Math.abs);
-    return sizes[differs]! <= Math.min(2 * median(sizes), DAY / 2);
+    return sizes[differs]! <= Math.min(2 * median(sizes), DAY_SECONDS / 2);
   });
   if (even.length === 1) return even;
   throw errorAt(
@@ -82,8 +83,8 @@ function acrossMidnight(moments: readonly Moment[], times: readonly number[]): n
   if (written.every((step) => step >= 0)) return [...times];
   const result = [times[0]!];
   for (const [at, each] of written.entries()) {
-    const step = modulo(each + DAY / 2, DAY) - DAY / 2;
-    if (Math.abs(step) > DAY / 4)
+    const step = modulo(each + DAY_SECONDS / 2, DAY_SECONDS) - DAY_SECONDS / 2;
+    if (Math.abs(step) > DAY_SECONDS / 4)
       throw errorAt(moments[at + 1]!, `without a date, this time could be before or after the one above. ${USE_ISO}`);
     result.push(result[at]! + step);
   }

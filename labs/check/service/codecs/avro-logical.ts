@@ -1,7 +1,8 @@
 /** Converts dates, times, decimals and UUIDs from the way people write them to their Avro representation. */
+
+import { DAY_MS } from '@mqlab/core/support/units.ts';
 import type { JsonObject } from './json.ts';
 
-const DAY_MS = 86_400_000;
 /** The digits after the decimal point of a second. */
 const DIGITS: Readonly<Record<string, number>> = { millis: 3, micros: 6, nanos: 9 };
 /** Bounds the scale, the digits and the bytes of a decimal, because converting one takes more than linear time. */

@@ -6,6 +6,7 @@
  */
 
 import { connect, createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
+import { DAY_MS } from '@mqlab/core/support/units.ts';
 import { CLOCK } from '../clock.ts';
 import type { Socket } from '../network.ts';
 
@@ -21,7 +22,6 @@ interface Certificate {
   readonly authority: string;
 }
 
-const DAY_MS = 86_400_000;
 let certificate: Promise<Certificate> | undefined;
 
 /**

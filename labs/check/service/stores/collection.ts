@@ -4,6 +4,8 @@
  * A table, a MongoDB collection and a pattern of Redis keys are collections. Nested objects and JSON text become
  * cells such as `payload.total`. The elements of arrays form a collection of their own, such as `orders.items`.
  */
+
+import { DAY_MS } from '@mqlab/core/support/units.ts';
 import { parse } from 'lossless-json';
 import { attempt } from '../attempt.ts';
 import { fixedFormatOf } from '../id-formats.ts';
@@ -110,7 +112,6 @@ export const SHORT_TTL_SECONDS = 15 * 60;
 const DEPTH_MAX = 8;
 const ID_BYTES_MAX = 64;
 const EMPTY_DIGEST = '0:0';
-const DAY_MS = 86_400_000;
 const TIMESTAMP = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d[\d:.,]*(?:Z| ?[+-][\d:]+| UTC)?)?$/;
 
 const KEY_OF_ENTITY = /^\d+$|[\da-f]{8}-[\da-f]{4}-/i;

@@ -1,4 +1,6 @@
 /** Decodes the parameters and columns of PostgreSQL's text and binary formats. */
+
+import { DAY_MS } from '@mqlab/core/support/units.ts';
 import { Cursor } from '../../protocols/cursor.ts';
 import type { Value } from '../../protocols/sql.ts';
 import { isPrintable, textOfBytes, uuidOf } from '../../protocols/text.ts';
@@ -20,7 +22,6 @@ const OID = {
 /** Arrays of bool, bytea, int2, int4, text, char, varchar, int8, float4, float8, numeric, uuid, json and jsonb. */
 const ARRAYS = new Set([1000, 1001, 1005, 1007, 1009, 1014, 1015, 1016, 1021, 1022, 1231, 2951, 199, 3807]);
 const EPOCH_MS = Date.UTC(2000, 0, 1);
-const DAY_MS = 86_400_000;
 
 /** Reads a count and that many values. `formats` has no element, one for all values, or one for each. */
 export function readValues(cursor: Cursor, formats: readonly number[], types: readonly number[]): Value[] {
