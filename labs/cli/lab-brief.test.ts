@@ -1,6 +1,6 @@
 /** The findings of `npm start`, from small runs in the simulator to the terminal and the reports. */
 import { readFileSync } from 'node:fs';
-import { widthOf } from '@mqlab/core/support/visible.ts';
+import { widthOf } from '@mqlab/core/support/wrap.ts';
 import { languages } from '@mqlab/reports/language/languages.ts';
 import { parseRunData, runDataText } from '@mqlab/reports/load-run-data.ts';
 import { MAIN_LABS } from '@mqlab/reports/main-labs.ts';

@@ -1,6 +1,6 @@
 /** What `mqlab lab run --brief` prints for a lab: its finding, and one line of numbers from each source. */
 
-import { padded, wrapped } from '@mqlab/core/support/wide-text.ts';
+import { padded, wrapped } from '@mqlab/core/support/wrap.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { reportWords } from '@mqlab/reports/language/report-words.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';

@@ -119,8 +119,7 @@ async function list(flags: { readonly json?: boolean; readonly lang?: string }):
   const { labLabels } = await import('@mqlab/reports/study/labels.ts');
   const { mainLabsFirst } = await import('@mqlab/reports/main-labs.ts');
   const { labNames, loadLab } = await import('../kit/registry.ts');
-  const row = (name: string, text: string): void =>
-    say(name.padEnd(NAME_COLUMN) + wrap(text, ' '.repeat(NAME_COLUMN)).trimStart());
+  const row = (name: string, text: string): void => say(wrap(text, name.padEnd(NAME_COLUMN)));
   for (const name of labNames().sort(mainLabsFirst)) {
     const { title, question, claims, scenarios } = await loadLab(name);
     const subject = labLabels(name, language).get(title) ?? question;

@@ -4,7 +4,7 @@
  * Results are grouped by outcome. A scenario that ran with several clients and targets takes one line.
  */
 
-import { wrapped } from '@mqlab/core/support/wide-text.ts';
+import { wrap } from '@mqlab/core/support/wrap.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { wordsOf } from '@mqlab/reports/language/words.ts';
 import { isSkippedScenario, type LabRunData, type VerdictRow } from '@mqlab/reports/run-data.ts';
@@ -26,7 +26,7 @@ export function sectionOf(row: VerdictRow): Section {
 
 /** Wraps text for the terminal. Each line starts with `indent`. */
 export function paragraph(text: string, indent = ''): string {
-  return indent + wrapped(text, COLUMNS - indent.length).join(`\n${indent}`);
+  return wrap(text, indent, COLUMNS);
 }
 
 export function labResult(run: LabRunData, language: Language = 'en'): string {

@@ -8,7 +8,7 @@ import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { wrapped } from '@mqlab/core/support/wide-text.ts';
+import { wrapped } from '@mqlab/core/support/wrap.ts';
 import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { listOwnReports } from '@mqlab/reports/own-reports.ts';

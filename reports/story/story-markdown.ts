@@ -1,4 +1,6 @@
 /** Renders a story as Markdown: numbered steps, the outcome, and a Mermaid sequence diagram with the same numbers. */
+
+import { widthOf } from '@mqlab/core/support/wrap.ts';
 import { markdownFence } from '../escape.ts';
 import type { NarratedStep, Narration } from './narrate.ts';
 
@@ -8,8 +10,6 @@ const LABEL_COLUMNS = 30;
 const MARK_COLORS = { failure: 'rgba(204, 67, 67, 0.15)', fix: 'rgba(34, 133, 86, 0.15)' } as const;
 /** A Latin word, or one Chinese character with the punctuation that must stay on its line. */
 const WORD = /\s*[“（]?(?:\p{Script=Han}|[^\s\p{Script=Han}，。、：；！？”）]+)[，。、：；！？”）]*[.,]?|\s*\S/gu;
-
-const columnsOf = (text: string): number => text.length + (text.match(/[\u2e80-\uffef]/g)?.length ?? 0);
 
 /** Splits text where a line may break. The characters of a Chinese word stay together. */
 function wordsIn(text: string): string[] {
@@ -32,8 +32,8 @@ function label(text: string, columns = LABEL_COLUMNS): string {
     .replace(/\s+/g, ' ')
     .split(/(?<=[，；：。])(?!”)/);
   // A Chinese clause stays on one line if it fits.
-  for (const word of clauses.flatMap((clause) => (columnsOf(clause) <= columns ? clause : wordsIn(clause)))) {
-    if (lines.at(-1) !== '' && columnsOf(lines.at(-1) + word) > columns) lines.push(word.trimStart());
+  for (const word of clauses.flatMap((clause) => (widthOf(clause) <= columns ? clause : wordsIn(clause)))) {
+    if (lines.at(-1) !== '' && widthOf(lines.at(-1) + word) > columns) lines.push(word.trimStart());
     else lines[lines.length - 1] += word;
   }
   return lines.map((line) => line.replace(/[#;<>&%$]/g, (sign) => `#${sign.charCodeAt(0)};`)).join('<br/>');

@@ -2,7 +2,8 @@
 
 import { paragraph } from '@mqlab/core/cli/kit/layout.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { visibleName, widthOf } from '@mqlab/core/support/visible.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
+import { padded, widthOf } from '@mqlab/core/support/wrap.ts';
 import { type Fact, sentences } from './facts.ts';
 import { headline } from './headline.ts';
 import { repairFacts } from './history.ts';
@@ -13,8 +14,7 @@ import type { Words } from './words.en.ts';
 
 export function factsText(facts: readonly Fact[], words: Words): string {
   const width = Math.max(...Object.values(words.labels).map(widthOf)) + 2;
-  const line = (label: string, text: string): string =>
-    paragraph(visibleName(text), label + ' '.repeat(width - widthOf(label)));
+  const line = (label: string, text: string): string => paragraph(visibleName(text), padded(label, width));
   return facts.flatMap(([label, ...texts]) => texts.map((text, at) => line(at === 0 ? label : '', text))).join('\n');
 }
 

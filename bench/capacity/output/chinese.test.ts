@@ -1,4 +1,4 @@
-import { widthOf } from '@mqlab/core/support/visible.ts';
+import { widthOf } from '@mqlab/core/support/wrap.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyFlags } from '../test/any-flags.ts';

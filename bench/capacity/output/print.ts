@@ -1,5 +1,6 @@
 /** Formats `--explain` for a terminal. Each line has a value, its label, the rule-of-thumb value and its source. */
 
+import { wrap, wrapped } from '@mqlab/core/support/wrap.ts';
 import { formatFigure, formatQuantity } from '@mqlab/reports/format.ts';
 import type { Plan } from '../estimate/plan.ts';
 import type { PlanLine } from '../estimate/plan-line.ts';
@@ -20,19 +21,6 @@ export interface PrintOptions {
 
 function plain(text: string): string {
   return text.replaceAll('\u00a0', ' ');
-}
-
-/** Wraps text into lines of at most `width` characters. */
-function wrapped(text: string, width: number): string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    if (line !== '' && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  return line === '' ? lines : [...lines, line];
 }
 
 const COLORS: Readonly<Record<string, string>> = {
@@ -118,9 +106,6 @@ export function planText(
     );
   }
   out.push('', bold('Limits'));
-  for (const limit of plan.limits) {
-    const [first = '', ...rest] = wrapped(limit, width - 4);
-    out.push(`  - ${first}`, ...rest.map((each) => `    ${each}`));
-  }
+  for (const limit of plan.limits) out.push(wrap(limit, '  - ', width));
   return `${out.join('\n')}\n`;
 }

@@ -1,8 +1,7 @@
 /** The first screen of `mqlab capacity`: the answer, the utilization of each constraint, and the assumptions. */
 
+import { hanging } from '@mqlab/core/cli/kit/blocks.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { visibleName } from '@mqlab/core/support/visible.ts';
-import { padded, wrapped } from '@mqlab/core/support/wide-text.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
 import { type Bilingual, concat, en, joined } from '@mqlab/reports/language/bilingual.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
@@ -20,7 +19,6 @@ import { type FactName, labelsOf } from './labels.ts';
 import { orderText, tradeOffText } from './order.ts';
 import { dollars, percent, quantity } from './text.ts';
 
-const WIDTH = 100;
 const LABEL_WIDTH = 12;
 /** The command adds one line, which makes 40. */
 const LINES_MAX = 39;
@@ -92,15 +90,10 @@ function alternativeLines({ alternatives, question, plan }: Answer, language: La
       const isRepeated = each.changes.length > 1 && each.changes.every((change) => listed.includes(change));
       const machines = joined(machineParts(each.question, each.plan.brokers), ', ');
       const text = joined([machines, !isRepeated && tradeOffText(each, true)], '. ');
-      return hanging(dollars(each.plan.cost.total!), concat(flags, text)[language], LABEL_WIDTH);
+      return hanging(dollars(each.plan.cost.total!), concat(flags, text)[language], LABEL_WIDTH).split('\n');
     },
   );
   return [labelsOf(language).alternatives, ...lines, ''];
-}
-
-function hanging(label: string, text: string, indent: number): string[] {
-  const lines = wrapped(visibleName(text).replace(/\s+/g, ' '), WIDTH - indent);
-  return lines.map((line, at) => padded(at === 0 ? label : '', indent) + line);
 }
 
 /**
@@ -123,7 +116,9 @@ export function summaryText(answer: Answer, linesMax: number = LINES_MAX, langua
   let alternatives = alternativeLines(answer, language);
   const omitted = new Set<FactName | Bilingual>();
   const facts = (all: readonly Fact[]): string[] =>
-    all.flatMap(([name, text]) => (omitted.has(name) ? [] : hanging(labels.facts[name], text[language], LABEL_WIDTH)));
+    all.flatMap(([name, text]) =>
+      omitted.has(name) ? [] : hanging(labels.facts[name], text[language], LABEL_WIDTH).split('\n'),
+    );
   const all = (): string[] => [
     ...top,
     '',

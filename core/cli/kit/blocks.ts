@@ -1,12 +1,12 @@
 /** Lays out a result for the terminal. */
 import { visibleName } from '../../support/visible.ts';
-import { wrap } from '../../support/wrap.ts';
+import { padded, wrap } from '../../support/wrap.ts';
 
 const WIDTH = 100;
 
 /** Wraps the text beside its label. */
 export function hanging(label: string, text: string, indent: number): string {
-  return label.padEnd(indent) + wrap(visibleName(text), ' '.repeat(indent), WIDTH).trimStart();
+  return wrap(visibleName(text).replace(/\s+/g, ' '), padded(label, indent), WIDTH);
 }
 
 /** Joins the blocks of a terminal's output, and leaves out the empty ones. */

@@ -1,7 +1,6 @@
 /** Lays out English and Chinese text for a terminal. */
 
-import { widthOf } from '../../support/visible.ts';
-import { padded, wrapped } from '../../support/wide-text.ts';
+import { padded, widthOf, wrap } from '../../support/wrap.ts';
 
 const WIDTH_MAX = 100;
 
@@ -11,8 +10,7 @@ export function terminalWidth(): number {
 
 /** Wraps text. The first line starts with `prefix`, and the others are indented as far. */
 export function paragraph(text: string, prefix = '', columns = terminalWidth()): string {
-  const indent = ' '.repeat(widthOf(prefix));
-  return prefix + wrapped(text, Math.min(columns, WIDTH_MAX) - indent.length).join(`\n${indent}`);
+  return wrap(text, prefix, Math.min(columns, WIDTH_MAX));
 }
 
 export function numbered(lines: readonly string[]): string {

@@ -1,4 +1,5 @@
-import { visibleName, widthOf } from '../../support/visible.ts';
+import { visibleName } from '../../support/visible.ts';
+import { widthOf } from '../../support/wrap.ts';
 
 /**
  * Shows the progress of a long command on stderr: one updating line on a terminal, occasional plain lines in a pipe.

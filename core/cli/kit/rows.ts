@@ -1,4 +1,4 @@
-import { widthOf } from '../../support/visible.ts';
+import { widthOf } from '../../support/wrap.ts';
 import { say, sayJson } from './output.ts';
 import { table } from './table.ts';
 

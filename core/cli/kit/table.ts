@@ -1,4 +1,5 @@
-import { visibleName, widthOf } from '../../support/visible.ts';
+import { visibleName } from '../../support/visible.ts';
+import { widthOf } from '../../support/wrap.ts';
 
 /** Formats a text table. Numbers and quantities are right-aligned, and columns are separated by two spaces. */
 export function table(

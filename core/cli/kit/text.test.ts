@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { visible, visibleName, widthOf } from '../../support/visible.ts';
+import { visible, visibleName } from '../../support/visible.ts';
+import { widthOf } from '../../support/wrap.ts';
 import { table } from './table.ts';
 import { readJson, readProperties } from './text-file.ts';
 

@@ -8,8 +8,8 @@
  *
  * Lines and arrows are ASCII, because a Chinese terminal may draw box characters two columns wide.
  */
-import { visibleName, widthOf } from '@mqlab/core/support/visible.ts';
-import { wrapped } from '@mqlab/core/support/wide-text.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
+import { widthOf, wrapped } from '@mqlab/core/support/wrap.ts';
 import type { StoryLine } from '../../check/service/result.ts';
 
 const NUMBER_WIDTH = 5;

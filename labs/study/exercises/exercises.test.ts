@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { paragraph } from '@mqlab/core/cli/kit/layout.ts';
-import { widthOf } from '@mqlab/core/support/visible.ts';
+import { widthOf } from '@mqlab/core/support/wrap.ts';
 import { describe, expect, test } from 'vitest';
 import { resultWith } from '../../check/service/report/test/results.ts';
 import type { ServiceResult } from '../../check/service/result.ts';

@@ -3,6 +3,8 @@
  *
  * Invariant: an error names the file, the line and the cause, and quotes nothing from the file, which has passwords.
  */
+
+import { wrapped } from '@mqlab/core/support/wrap.ts';
 import { parse } from 'lossless-json';
 import { Document, type ErrorCode, isMap, isScalar, parseDocument, Scalar, visit, type YAMLMap } from 'yaml';
 import { attempt } from '../attempt.ts';
@@ -166,7 +168,7 @@ export function configText(options: Record<string, unknown>, comments: Record<st
   const commentOf = (name: string): string | undefined =>
     Object.hasOwn(comments, name)
       ? comments[name]!.split(/\r\n?|\n/)
-          .flatMap(wrap)
+          .flatMap((line) => wrapped(line, COMMENT_COLUMNS - 2).map((each) => ` ${each}`))
           .join('\n')
       : undefined;
   const annotate = (map: YAMLMap, prefix: string): void => {
@@ -180,10 +182,4 @@ export function configText(options: Record<string, unknown>, comments: Record<st
   if (isMap(document.contents)) annotate(document.contents, '');
   document.commentBefore = commentOf('') ?? null;
   return document.toString({ lineWidth: 0, singleQuote: true });
-}
-
-function wrap(line: string): string[] {
-  return (line.match(new RegExp(String.raw`\S.{0,${COMMENT_COLUMNS - 3}}(?=\s|$)|\S+`, 'g')) ?? ['']).map(
-    (each) => ` ${each}`,
-  );
 }

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { widthOf } from '@mqlab/core/support/visible.ts';
+import { widthOf } from '@mqlab/core/support/wrap.ts';
 import { expect, test } from 'vitest';
 import { BROKERS, brokerNamed } from '../brokers/list.ts';
 import { SENTENCES } from '../faults/list.ts';

@@ -4,8 +4,8 @@
  * Invariant: what limits the meaning of the verdict is always printed. The reports have what only `isVerbose` prints.
  */
 
-import { visibleName, widthOf } from '@mqlab/core/support/visible.ts';
-import { padded, wrapped } from '@mqlab/core/support/wide-text.ts';
+import { visibleName } from '@mqlab/core/support/visible.ts';
+import { padded, widthOf, wrap } from '@mqlab/core/support/wrap.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { channelOf } from '../plan/fault.ts';
 import type { ServiceResult, Violation, Warning } from '../result.ts';
@@ -254,6 +254,5 @@ function lineWidth(): number {
 }
 
 export function hanging(start: string, text: string): string {
-  const indent = ' '.repeat(widthOf(start));
-  return start + wrapped(visibleName(text).replace(/\s+/g, ' '), lineWidth() - indent.length).join(`\n${indent}`);
+  return wrap(visibleName(text).replace(/\s+/g, ' '), start, lineWidth());
 }
