@@ -16,6 +16,7 @@
  * independently.
  */
 import type { BatchMark, LogView, NodeView } from '../broker/node-view.ts';
+import { BoundedMap } from '../support/bounded-map.ts';
 
 export const INVARIANT_NAMES = [
   'INVARIANT ONE-LEADER',
@@ -154,8 +155,8 @@ export class ClusterInvariants {
       shared = {
         name,
         names,
-        leaders: new Map(),
-        committed: new Map(),
+        leaders: new BoundedMap(EPOCHS_KEPT_MAX),
+        committed: new BoundedMap(BATCHES_KEPT_MAX),
         committedEnd: 0,
         committedEpoch: -1,
         wasCompacted: false,
@@ -170,7 +171,6 @@ export class ClusterInvariants {
     const other = shared.leaders.get(leaderEpoch);
     if (other === undefined) {
       shared.leaders.set(leaderEpoch, nodeId);
-      forgetOldest(shared.leaders, EPOCHS_KEPT_MAX);
     } else if (other !== nodeId) {
       this.#tell(
         shared.names.leader,
@@ -234,7 +234,6 @@ export class ClusterInvariants {
     const known = shared.committed.get(batch.baseOffset);
     if (known === undefined) {
       shared.committed.set(batch.baseOffset, batch);
-      forgetOldest(shared.committed, BATCHES_KEPT_MAX);
       return;
     }
     const isSame =
@@ -279,8 +278,4 @@ function newCopy(shared: SharedLog): Copy {
 
 function markText({ baseOffset, lastOffset, leaderEpoch, crc }: BatchMark): string {
   return `${baseOffset}…${lastOffset} of epoch ${leaderEpoch} with CRC ${crc.toString(16)}`;
-}
-
-function forgetOldest<Key, Value>(map: Map<Key, Value>, sizeMax: number): void {
-  if (map.size > sizeMax) map.delete(map.keys().next().value as Key);
 }

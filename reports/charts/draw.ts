@@ -1,4 +1,6 @@
 /** Draws a chart as an SVG file. `id` names its clip paths and must be unique within a page. */
+
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 import type { ChartSpec } from '../chart-spec.ts';
 import type { Witness } from '../run-data.ts';
 import { drawBar } from './bar-chart.ts';
@@ -10,14 +12,10 @@ import { drawTimeline } from './timeline.ts';
 
 const DRAWN_MAX = 500;
 /** Drawing takes most of the time of a build, and every build draws the study guide's charts. */
-const drawn = new Map<string, string>();
+const drawn = new BoundedMap<string, string>(DRAWN_MAX);
 
 export function drawChart(id: string, chart: ChartSpec): string {
-  const key = JSON.stringify([id, chartWidth(), chart]);
-  const svg = drawn.get(key) ?? draw(id, chart);
-  if (drawn.size === DRAWN_MAX) drawn.clear();
-  drawn.set(key, svg);
-  return svg;
+  return drawn.cached(JSON.stringify([id, chartWidth(), chart]), () => draw(id, chart));
 }
 
 function draw(id: string, chart: ChartSpec): string {

@@ -8,21 +8,18 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 
 const PLOTS_MAX = 500;
 /** What the drawing depends on outside this directory. The manifest has the exact version of echarts. */
 const OTHER_SOURCES = ['../format.ts', '../escape.ts', '../package.json'];
 
-/** The least recently used plot is first. */
-const plots = new Map<string, string>();
+const plots = new BoundedMap<string, string>(PLOTS_MAX);
 let drawnCount = 0;
 
 export function cachedPlot(key: string, draw: () => string): string {
-  const cached = plots.get(key);
-  if (cached === undefined) drawnCount++;
-  const svg = cached ?? draw();
-  keep(key, svg);
-  return svg;
+  if (!plots.has(key)) drawnCount++;
+  return plots.cached(key, draw);
 }
 
 /** Runs `build` with the plots that earlier processes saved in `file`, and saves the new ones. Only in a checkout. */
@@ -34,12 +31,6 @@ export function withSavedPlots<Result>(file: string, build: () => Result): Resul
   const result = build();
   if (drawnCount > drawnBefore) save(file, version);
   return result;
-}
-
-function keep(key: string, svg: string): void {
-  plots.delete(key);
-  plots.set(key, svg);
-  if (plots.size > PLOTS_MAX) plots.delete(plots.keys().next().value!);
 }
 
 /** Returns null in the installed package, which has no sources. */
@@ -57,7 +48,7 @@ function codeVersion(): string | null {
 function load(file: string, version: string): void {
   try {
     const saved = JSON.parse(readFileSync(file, 'utf8')) as { version: string; plots: [string, string][] };
-    if (saved.version === version) for (const [key, svg] of saved.plots) keep(key, svg);
+    if (saved.version === version) for (const [key, svg] of saved.plots) plots.set(key, svg);
   } catch {
     // The file is missing or corrupt, so the plots are drawn again.
   }

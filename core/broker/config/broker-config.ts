@@ -4,6 +4,7 @@ import { BROKER_CONFIGS } from '../../config/broker-configs.ts';
 import { parseConfig } from '../../config/config-definition.ts';
 import type { Environment } from '../../ports/environment.ts';
 import { resolveSettings } from '../../security/config-providers.ts';
+import { BoundedMap } from '../../support/bounded-map.ts';
 import { droppedWarning, withSuccessors } from './dropped.ts';
 import { interBrokerListenerOf, parseListeners } from './listener-config.ts';
 import type { EndPoint } from './listeners.ts';
@@ -28,9 +29,8 @@ const OPEN_PREFIXES: readonly string[] = ['listener.name.', 'config.providers.',
 
 export { brokerConfigDefinition };
 
-/** Results by their settings, least recently used first. A simulation starts thousands of nodes with the same ones. */
-const recent = new Map<string, ParsedBrokerConfig>();
-const RECENT_MAX = 32;
+/** Results by their settings. A simulation starts thousands of nodes with the same ones. */
+const recent = new BoundedMap<string, ParsedBrokerConfig>(32);
 
 export class BrokerConfig extends ConfigValues {
   readonly endPoints: readonly EndPoint[];
@@ -69,12 +69,7 @@ export class BrokerConfig extends ConfigValues {
 
   /** Parses settings whose placeholders are already resolved. */
   static parseResolved(settings: ReadonlyMap<string, string>): ParsedBrokerConfig {
-    const key = JSON.stringify([...settings]);
-    const parsed = recent.get(key) ?? BrokerConfig.validate(new Map(settings));
-    recent.delete(key);
-    recent.set(key, parsed);
-    if (recent.size > RECENT_MAX) recent.delete(recent.keys().next().value!);
-    return parsed;
+    return recent.cached(JSON.stringify([...settings]), () => BrokerConfig.validate(new Map(settings)));
   }
 
   private static validate(settings: ReadonlyMap<string, string>): ParsedBrokerConfig {

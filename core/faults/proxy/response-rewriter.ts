@@ -7,6 +7,7 @@ import { apiOf } from '../../protocol/messages/all.ts';
 import type { Api } from '../../protocol/schema.ts';
 import { ZERO_UUID } from '../../protocol/writer.ts';
 import { decodeResponse, encodeResponse, readCorrelationId } from '../../rpc/request-codec.ts';
+import { BoundedMap } from '../../support/bounded-map.ts';
 import type { Body } from '../request-subjects.ts';
 import { type AdvertisedApi, carriesAddresses, endpointsIn, limitVersions } from './addresses.ts';
 import type { BrokerRoutes } from './broker-routes.ts';
@@ -23,7 +24,7 @@ export type Rewritten = readonly Part[] | null;
 export class ResponseRewriter {
   private readonly routes: BrokerRoutes;
   private readonly translator: Translator | undefined;
-  private readonly topicNames = new Map<string, string>();
+  private readonly topicNames = new BoundedMap<string, string>(TOPIC_IDS_MAX);
 
   constructor(routes: BrokerRoutes, translator: Translator | undefined) {
     this.routes = routes;
@@ -72,13 +73,7 @@ export class ResponseRewriter {
   }
 
   private learnTopics(topics: readonly { readonly name: string | null; readonly topicId: string }[]): void {
-    const { topicNames } = this;
-    for (const { name, topicId } of topics) {
-      if (!name || topicId === ZERO_UUID) continue;
-      topicNames.delete(topicId);
-      topicNames.set(topicId, name);
-      if (topicNames.size > TOPIC_IDS_MAX) topicNames.delete(topicNames.keys().next().value!);
-    }
+    for (const { name, topicId } of topics) if (name && topicId !== ZERO_UUID) this.topicNames.set(topicId, name);
   }
 
   private advertised(apis: readonly AdvertisedApi[]): AdvertisedApi[] {

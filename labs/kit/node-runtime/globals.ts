@@ -4,6 +4,7 @@
  * This catches mistakes. It is not a security boundary: a lab file is a program with the user's rights.
  */
 import { compileFunction } from 'node:vm';
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 import { type Host, notSimulated, overlay, type Refuse, refusedAll } from './host.ts';
 import type { Timers } from './timers.ts';
 
@@ -85,16 +86,15 @@ const SYNCHRONOUS_WASM = Object.getOwnPropertyDescriptors({
   },
 });
 
-const generated = new Map<string, (...globals: unknown[]) => () => unknown>();
+const generated = new BoundedMap<string, (...globals: unknown[]) => () => unknown>(GENERATED_MAX);
 
 /** Adds the globals that lead to the others. The result has an entry for each of `GLOBAL_NAMES`. */
 export function completed(given: Globals, everything?: object): Globals {
   const globals: Record<string, unknown> = { ...given };
   const create = (parts: readonly unknown[]): unknown => {
     const source = `return function anonymous(${parts.slice(0, -1)}\n) {\n${parts.at(-1) ?? ''}\n}`;
-    if (generated.size === GENERATED_MAX) generated.clear();
-    if (!generated.has(source)) generated.set(source, compileFunction(source, GLOBAL_NAMES) as never);
-    const made = generated.get(source)!(...GLOBAL_NAMES.map((name) => globals[name]));
+    const compiled = generated.cached(source, () => compileFunction(source, GLOBAL_NAMES) as never);
+    const made = compiled(...GLOBAL_NAMES.map((name) => globals[name]));
     // `Function('return this')()` is how many packages find the global object.
     if (!/\bthis\b/.test(source)) return made;
     return new Proxy(made, { apply: (_, self, values) => Reflect.apply(made, self ?? globals.globalThis, values) });

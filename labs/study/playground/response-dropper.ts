@@ -6,6 +6,7 @@
  * already be in flight when the command arrives.
  */
 import type { NetworkEvent, NetworkVerdict, SimNetwork } from '@mqlab/core/ports/sim/network.ts';
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 
 const PRODUCE = 0;
 /**
@@ -19,7 +20,7 @@ const REQUESTS_MAX = 1000;
 
 export class ResponseDropper {
   readonly #app: string;
-  readonly #requests = new Set<string>();
+  readonly #requests = new BoundedMap<string, true>(REQUESTS_MAX);
   #toLose = 0;
 
   constructor(network: SimNetwork, app: string) {
@@ -40,8 +41,7 @@ export class ResponseDropper {
     if (event.from === this.#app) {
       for (const frame of framesOf(event.data())) {
         if (frame.readInt16BE(API_KEY_OFFSET) !== PRODUCE) continue;
-        this.#requests.add(`${event.connectionId} ${frame.readInt32BE(REQUEST_CORRELATION_OFFSET)}`);
-        if (this.#requests.size > REQUESTS_MAX) this.#requests.delete(this.#requests.values().next().value!);
+        this.#requests.set(`${event.connectionId} ${frame.readInt32BE(REQUEST_CORRELATION_OFFSET)}`, true);
       }
       return 'deliver';
     }

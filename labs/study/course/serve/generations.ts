@@ -5,6 +5,7 @@
  * first commit that the coordinator accepts joins again.
  */
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 import type { Reply, Request, Success } from '../host/protocol.ts';
 import type { Backend } from './logs.ts';
 import { MESSAGES } from './messages.ts';
@@ -22,7 +23,7 @@ export interface Generation {
 export class Generations {
   readonly #backend: Backend;
   /** Newest first. */
-  readonly #groups = new Map<string, readonly Generation[]>();
+  readonly #groups = new BoundedMap<string, readonly Generation[]>(GROUPS_MAX);
 
   constructor(backend: Backend) {
     this.#backend = backend;
@@ -34,10 +35,7 @@ export class Generations {
 
   /** Makes `id` the newest generation. Returns the program's, or a Kafka error code. */
   join(group: string, id: number): Promise<Success<'join'> | number> {
-    if (this.of(group)[0]?.id !== id) {
-      this.#groups.set(group, [{ id }, ...this.of(group)].slice(0, GENERATIONS_MAX));
-      if (this.#groups.size > GROUPS_MAX) this.#groups.delete(this.#groups.keys().next().value!);
-    }
+    if (this.of(group)[0]?.id !== id) this.#groups.set(group, [{ id }, ...this.of(group)].slice(0, GENERATIONS_MAX));
     const newest = this.of(group)[0]!;
     return (newest.joined ??= groupRequest(this.#backend, { type: 'join', group }).then((result) => {
       if (typeof result === 'number') newest.joined = undefined;

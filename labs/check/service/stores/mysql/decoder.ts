@@ -1,5 +1,6 @@
 /** The client/server protocol of MySQL and MariaDB. A request is one packet. A compressed connection is opaque. */
 
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 import { Cursor } from '../../protocols/cursor.ts';
 import {
   canFail,
@@ -79,7 +80,7 @@ class MysqlSession implements Session {
   #usesXa = false;
   #hiddenResponses = 0;
   readonly #commands = new WeakMap<Request, Command>();
-  readonly #prepared = new Map<number, Prepared>();
+  readonly #prepared = new BoundedMap<number, Prepared>(STATEMENTS_MAX);
   readonly #exchanges: { readonly request: Request; readonly reader: ResponseReader }[] = [];
   readonly #mask: Mask | undefined;
 
@@ -269,17 +270,13 @@ class MysqlSession implements Session {
       this.inTransaction = (reader.inTransaction ?? this.inTransaction) && reader.errorCode !== ER_LOCK_DEADLOCK;
       this.#hiddenResponses = this.#commands.get(request)?.hiddenResponses ?? 0;
       this.#sendsFile = packet[0] === 0xfb && /^load /i.test(request.shape);
-      if (request.role === 'session' && reader.prepared?.id !== undefined) this.#register(reader.prepared);
+      if (request.role === 'session' && reader.prepared?.id !== undefined)
+        this.#prepared.set(reader.prepared.id, reader.prepared);
       const hasRowCount = !/begin|commit|rollback|session/.test(request.role) || !reader.outcome.startsWith('OK');
       const outcome = hasRowCount ? labelOf(reader.outcome, this.#mask) : 'OK';
       respond({ request, text: reader.rows.text, outcome, isError: reader.isError });
     }
     return bytes.length;
-  }
-
-  #register(prepared: Prepared): void {
-    this.#prepared.set(prepared.id!, prepared);
-    if (this.#prepared.size > STATEMENTS_MAX) this.#prepared.delete(this.#prepared.keys().next().value!);
   }
 
   #readGreeting(cursor: Cursor): void {

@@ -5,6 +5,7 @@
  * message or a COPY message. A response ends with ReadyForQuery, or after a Flush with the last expected message.
  */
 
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 import { Cursor } from '../../protocols/cursor.ts';
 import {
   canFail,
@@ -31,6 +32,7 @@ const SSL_REQUEST = 80877103;
 const GSSENC_REQUEST = 80877104;
 const AUTHENTICATION_OK = 0;
 const AUTHENTICATION_SASL_FINAL = 12;
+/** For a client that never closes its statements. */
 const STATEMENTS_MAX = 10_000;
 /** The messages that complete a Parse, Bind, Close, Describe or Execute. */
 const STEP_ENDS = '123TnCIs';
@@ -91,8 +93,8 @@ class PostgresSession implements Session {
   #isAborted = false;
   readonly #executed = new WeakMap<Request, readonly Statement[]>();
   readonly #failures = new WeakMap<Request, Failure>();
-  readonly #prepared = new Map<string, Prepared>();
-  readonly #portals = new Map<string, Portal>();
+  readonly #prepared = new BoundedMap<string, Prepared>(STATEMENTS_MAX);
+  readonly #portals = new BoundedMap<string, Portal>(STATEMENTS_MAX);
   readonly #exchanges: Exchange[] = [];
   #copy: { readonly statement: Statement; readonly exchange: Exchange; readonly isSimple: boolean } | null = null;
   /** A write was executed before a Flush. Outside a transaction block, the next Sync commits it. */
@@ -181,7 +183,7 @@ class PostgresSession implements Session {
     const name = cursor.cString();
     const statement = parseStatement(cursor.cString(), DIALECT);
     const parameterTypes = cursor.list(cursor.uintBE(2), () => cursor.uintBE(4));
-    remember(this.#prepared, name, { statement, parameterTypes, columnTypes: [] });
+    this.#prepared.set(name, { statement, parameterTypes, columnTypes: [] });
     return statement;
   }
 
@@ -194,7 +196,7 @@ class PostgresSession implements Session {
     };
     const readFormats = (): number[] => cursor.list(cursor.uintBE(2), () => cursor.uintBE(2));
     const values = readValues(cursor, readFormats(), prepared.parameterTypes);
-    remember(this.#portals, name, { prepared, values, formats: readFormats() });
+    this.#portals.set(name, { prepared, values, formats: readFormats() });
   }
 
   #close(cursor: Cursor): void {
@@ -343,10 +345,4 @@ function report(
 function columnType(cursor: Cursor): number {
   cursor.cString();
   return cursor.take(18).readUInt32BE(6);
-}
-
-/** Forgets the oldest entry of a client that never closes its statements. */
-function remember<T>(map: Map<string, T>, name: string, value: T): void {
-  map.set(name, value);
-  if (map.size > STATEMENTS_MAX) map.delete(map.keys().next().value!);
 }
