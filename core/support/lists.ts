@@ -1,7 +1,9 @@
 /** Operations on lists that may be too long to spread into arguments. */
 
-export function sum<Item>(items: readonly Item[], of: (item: Item) => number): number {
-  return items.reduce((total, item) => total + of(item), 0);
+export function sum(numbers: readonly number[]): number;
+export function sum<Item>(items: readonly Item[], of: (item: Item) => number): number;
+export function sum(items: readonly unknown[], of: (item: unknown) => number = Number): number {
+  return items.reduce<number>((total, item) => total + of(item), 0);
 }
 
 /** Zero for an empty list. */

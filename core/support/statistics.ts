@@ -1,7 +1,8 @@
 /**
- * Summary statistics for benchmarks and labs. No function changes its input. Summaries of no samples throw a
+ * Summary statistics. No function changes its input. The median, spread and percentiles of no samples throw a
  * RangeError.
  */
+import { sum } from './lists.ts';
 
 /** The median and the range of some samples. */
 export interface Spread {
@@ -22,6 +23,11 @@ export function spreadOf(samples: readonly number[]): Spread {
   const last = values.length - 1;
   const middle = (values[Math.floor(last / 2)]! + values[Math.ceil(last / 2)]!) / 2;
   return { median: middle, min: values[0]!, max: values[last]!, samples: values.length };
+}
+
+/** Returns NaN for no samples. */
+export function mean(samples: readonly number[]): number {
+  return sum(samples) / samples.length;
 }
 
 /** Returns the middle sample, or the mean of the two middle samples if their number is even. */
@@ -51,8 +57,8 @@ export function medianInterval(samples: readonly number[]): readonly [low: numbe
 
 /**
  * Returns the nearest-rank percentile: the smallest sample that at least `percent` % of the samples do not exceed.
- * It is always one of the samples, so p99 of fewer than 100 samples is their maximum. The load generator has too many
- * samples to keep, and uses an HdrHistogram instead (`load/latency.ts`).
+ * It is always one of the samples, so p99 of fewer than 100 samples is their maximum, and p50 of an even number is the
+ * lower of the two in the middle. The load generator has too many samples to keep, and uses an HdrHistogram instead.
  *
  * @param percent From 0 to 100.
  */

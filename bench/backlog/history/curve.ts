@@ -1,6 +1,6 @@
 /** A count over time, and the statistics that the estimators share. */
 
-import { sum } from '@mqlab/core/support/lists.ts';
+import { mean } from '@mqlab/core/support/statistics.ts';
 import type { Point } from '../model/backlog.ts';
 import { valueAt } from '../model/points.ts';
 
@@ -18,8 +18,6 @@ export function before(curve: Curve, seconds: number): Curve {
   const known = curve.filter(([time]) => time < -seconds).map(([time, value]): Point => [time + seconds, value]);
   return [...known, [0, valueAt(curve, -seconds)]];
 }
-
-export const meanOf = (values: readonly number[]): number => sum(values, (each) => each) / values.length;
 
 /** Several times as fast as `Array.from`, which matters in the search for a period. */
 export function listOf<T>(length: number, of: (at: number) => T): T[] {
@@ -43,7 +41,7 @@ export interface Fit {
 
 /** The least-squares line. */
 export function fitOf(points: readonly Point[]): Fit {
-  const [meanX, meanY] = [sum(points, ([x]) => x) / points.length, sum(points, ([, y]) => y) / points.length];
+  const [meanX, meanY] = [mean(points.map(([x]) => x)), mean(points.map(([, y]) => y))];
   let [xx, xy, yy] = [0, 0, 0];
   for (const [x, y] of points) {
     xx += (x - meanX) ** 2;

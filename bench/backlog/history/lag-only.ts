@@ -72,7 +72,7 @@ function produceRatesOf(
   known: KnownRates,
   negligible: number,
 ): number[] {
-  const growth = sum(growths, (each) => each);
+  const growth = sum(growths);
   const contradiction = (flag: string, change: number): UsageError =>
     new UsageError(
       `${flag} contradicts the readings, in which the lag ${change > 0 ? 'grows' : 'falls'} by ${about(Math.abs(change))} records per second`,

@@ -1,11 +1,11 @@
 /** The state of one member in saved readings: its speed, whether it keeps up, and its partitions that do not move. */
 
 import { largest, sum } from '@mqlab/core/support/lists.ts';
-import { median } from '@mqlab/core/support/statistics.ts';
+import { mean, median } from '@mqlab/core/support/statistics.ts';
 import { COMMIT_SECONDS, GAPS, POLL_INTERVAL_SECONDS, POLL_RECORDS, RARE_COMMIT_SECONDS } from '../live/stalls.ts';
 import type { Point } from '../model/backlog.ts';
 import type { Stall } from '../situation.ts';
-import { type Curve, fitOf, meanOf, spanOf } from './curve.ts';
+import { type Curve, fitOf, spanOf } from './curve.ts';
 import { type Jump, jumpOf } from './events.ts';
 import { committedAt, curveOf, type Track } from './tracks.ts';
 import { trendOf } from './trend.ts';
@@ -155,10 +155,10 @@ export function memberOfLags(times: Float64Array, own: readonly Track[], negligi
 
 function hasLevel(lags: Curve, noise: number): boolean {
   const { slope, slopeError, residual } = fitOf(lags);
-  const mean = meanOf(lags.map(([, lag]) => lag));
-  const change = Math.max(Math.abs(slope) * spanOf(lags), Math.abs(lags.at(-1)![1] - mean));
+  const average = mean(lags.map(([, lag]) => lag));
+  const change = Math.max(Math.abs(slope) * spanOf(lags), Math.abs(lags.at(-1)![1] - average));
   const hasTrend = Math.abs(slope) > Math.max(3 * slopeError, residual / spanOf(lags));
   return (
-    !hasTrend && change <= 3 * residual && residual <= Math.max(noise, Math.min(LEVEL_SHARE_MAX * mean, 3 * noise))
+    !hasTrend && change <= 3 * residual && residual <= Math.max(noise, Math.min(LEVEL_SHARE_MAX * average, 3 * noise))
   );
 }

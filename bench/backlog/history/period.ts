@@ -1,12 +1,12 @@
 /** Finds the period with which arrivals repeat, by the correlation of their rate with the rate one period earlier. */
 
 import { largest, maxBy } from '@mqlab/core/support/lists.ts';
-import { median } from '@mqlab/core/support/statistics.ts';
+import { mean, median, percentile } from '@mqlab/core/support/statistics.ts';
 import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import type { Cycle, Point } from '../model/backlog.ts';
 import { cycleOf } from '../model/cycle.ts';
 import { indexAfter } from '../model/points.ts';
-import { type Curve, fitOf, geometric, increaseOf, listOf, meanOf, spanOf } from './curve.ts';
+import { type Curve, fitOf, geometric, increaseOf, listOf, spanOf } from './curve.ts';
 
 export interface Repetition {
   readonly cycle: Cycle;
@@ -72,7 +72,7 @@ function isOneDay(curve: Curve): boolean {
 }
 
 function varies(counts: readonly number[]): boolean {
-  return Math.max(...counts) - Math.min(...counts) > VARIATION_MIN * meanOf(counts);
+  return Math.max(...counts) - Math.min(...counts) > VARIATION_MIN * mean(counts);
 }
 
 function isSignificant(curve: Curve, period: number): boolean {
@@ -90,7 +90,7 @@ function correlationAt(curve: Curve, period: number): number {
   );
   // A single surge, such as the one that caused the backlog, must not outweigh the usual peaks.
   const peaks = listOf(Math.floor(periods), (at) => Math.max(...counts.slice(at * STEPS, (at + 1) * STEPS)));
-  const peak = peaks.sort((a, b) => a - b)[(peaks.length - 1) >> 1]!;
+  const peak = percentile(peaks, 50);
   const usual = counts.map((count) => Math.min(count, peak));
   if (!varies(usual)) return 0;
   const shifted = (steps: number): number =>

@@ -77,13 +77,7 @@ export async function readLogHistory(source: Source, sample: Sample): Promise<Lo
       const shares = (await lookUp(all, () => -window)).map(
         ([, offset], number) => (last.ends[all[number]!]! - offset) / (increaseOf(curve, window) || Infinity),
       );
-      arrivals.set(
-        topic,
-        scaledBy(
-          found,
-          sum(shares, (share) => share),
-        ),
-      );
+      arrivals.set(topic, scaledBy(found, sum(shares)));
       if (found.pattern !== 'steady')
         for (const [number, at] of all.entries()) produceRates.set(at, found.rate * shares[number]!);
       seconds = Math.max(seconds, -curve[0]![0]);

@@ -2,6 +2,7 @@
 
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { largest, sum } from '@mqlab/core/support/lists.ts';
+import { mean } from '@mqlab/core/support/statistics.ts';
 import { drainSeconds } from '../../common/drain-time.ts';
 import { type Note, noteOn, type Stall } from '../situation.ts';
 import { type Commits, commitsOf } from './commits.ts';
@@ -162,7 +163,7 @@ function produceErrorOf(group: Group, own: readonly number[], weightOf: (at: num
   const bursts = polls
     .slice(1)
     .map((poll, before) => rate(polls[before]!, poll) * (poll.seconds - polls[before]!.seconds));
-  const burst = largest(bursts, (each) => each) - sum(bursts, (each) => each) / bursts.length;
+  const burst = largest(bursts, (each) => each) - mean(bursts);
   const drift = Math.abs(rate(polls[0]!, polls.at(-1)!) - rate(polls[0]!, polls[polls.length >> 1]!));
   return Math.max(drift, burst / spanOf(group.sample)) || 0;
 }

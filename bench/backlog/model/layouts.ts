@@ -1,6 +1,7 @@
 /** Who processes which records, as the group is and with each remedy. */
 
 import { largest, maxBy, sum } from '@mqlab/core/support/lists.ts';
+import { mean } from '@mqlab/core/support/statistics.ts';
 import type { Backlog, Partition, Topic } from './backlog.ts';
 import { type Consumer, type Load, lagOf, produceRateOf } from './consumer.ts';
 import { evenShareOf, orderedKeysOf } from './keys.ts';
@@ -13,9 +14,9 @@ export function loadOf(partition: Partition): Load {
 /** A partition that did not move is assumed to wait for its turn, and then to get an average share. */
 function weightedLoads(own: readonly Partition[]): Load[] {
   const rates = own.flatMap(({ commitRate = 0 }) => (commitRate > 0 ? commitRate : []));
-  const mean = sum(rates, (rate) => rate) / rates.length;
+  const meanRate = mean(rates);
   return own.map((each) =>
-    each.commitRate! > 0 ? { ...loadOf(each), weight: each.commitRate! / mean } : loadOf(each),
+    each.commitRate! > 0 ? { ...loadOf(each), weight: each.commitRate! / meanRate } : loadOf(each),
   );
 }
 

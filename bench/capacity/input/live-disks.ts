@@ -1,5 +1,6 @@
 /** Finds the disk space that the brokers of a running cluster can use. */
 import type { LogDirDescription } from '@mqlab/core/client/admin/log-dirs.ts';
+import { mean } from '@mqlab/core/support/statistics.ts';
 import { sharersOf } from '../../common/write-limit/volumes.ts';
 import type { Disk } from '../model/balance/placement.ts';
 import { sum } from '../model/demand.ts';
@@ -49,7 +50,7 @@ export function availableDiskBytes(directories: readonly LogDirectorySpace[]): n
 /** Every broker must report its space. */
 export function meanDiskBytes(directories: readonly LogDirectorySpace[]): number {
   const spaces = spaceOfEachBroker(directories);
-  return sum(spaces, (each) => each) / spaces.length;
+  return mean(spaces);
 }
 
 function spaceOfEachBroker(directories: readonly LogDirectorySpace[]): number[] {

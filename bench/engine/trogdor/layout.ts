@@ -4,6 +4,8 @@
  * Invariants: the number of tasks per agent is bounded. Merging keeps the total of records and bytes per second, and
  * each group reads each partition of its topics exactly once.
  */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { CreatedTopic } from '../generator.ts';
 
@@ -45,7 +47,6 @@ export const CONSUMERS_PER_AGENT_MAX = 16;
 /** Groups cannot share a consumer, so they may exceed the limit above. */
 const GROUPS_PER_AGENT_MAX = 50;
 
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 const bytesPerSecondOf = (topic: CreatedTopic): number => topic.recordsPerSecond * topic.recordBytes;
 const count = (value: number): string => value.toLocaleString('en-US');
 

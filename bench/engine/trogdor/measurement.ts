@@ -4,6 +4,8 @@
  * A slow cluster holds a producer back in only two ways. Records wait for their acknowledgement, which shows as
  * latency. Or the buffer is full, and `send` blocks. If neither happened, the agents did not offer the records.
  */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { Measurement } from '../generator.ts';
 import type { TaskState } from './coordinator.ts';
 import { CLIENT_TIMEOUT_MS, type ProducerTask, throttleFor } from './specs.ts';
@@ -46,7 +48,6 @@ const P99_PER_DELAY_MIN = 0.7;
 /** A full buffer holds less than its size, because batches are not filled completely. */
 const BUFFER_FULL = 0.3;
 
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 const count = (value: number): string => Math.round(value).toLocaleString('en-US');
 
 function statusOf({ state }: FinishedProducer): ProducerStatus | null {

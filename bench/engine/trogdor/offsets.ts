@@ -10,6 +10,7 @@ import { partValue } from '@mqlab/core/client/admin/parts.ts';
 import { securedPorts } from '@mqlab/core/client/client-security.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { CLIENT_ID, type Target } from '../generator.ts';
 import type { Partition } from './layout.ts';
 import type { Sample } from './measurement.ts';
@@ -22,8 +23,6 @@ export interface Assignment {
 
 /** Trogdor's consumer commits only between polls, which take up to 50 ms. */
 const COMMIT_DELAY_MS = COMMIT_INTERVAL_MS + 50;
-
-const sum = (values: Iterable<number>): number => [...values].reduce((total, value) => total + value, 0);
 
 /** Its methods reject with a ClientError if the cluster does not respond in time. */
 export class Offsets {
@@ -44,7 +43,7 @@ export class Offsets {
 
   /** The number of records in all topics. */
   async written(): Promise<number> {
-    return sum((await this.#highWatermarks()).values());
+    return sum([...(await this.#highWatermarks()).values()]);
   }
 
   /** A consumer commits its position as soon as it has one, also before its first record. */
@@ -68,7 +67,7 @@ export class Offsets {
         lag += end - position;
       }
     }
-    return { atMs, written: sum(ends.values()), consumed, lag };
+    return { atMs, written: sum([...ends.values()]), consumed, lag };
   }
 
   close(): void {

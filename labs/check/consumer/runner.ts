@@ -1,4 +1,6 @@
 /** Runs one plan: resets the store, delivers the records, and passes the history to the labs' effect checker. */
+
+import { median } from '@mqlab/core/support/statistics.ts';
 import { applyChecks } from '../../kit/checkers/check.ts';
 import { effectCount } from '../../kit/checkers/effect-count.ts';
 import type { CheckerName } from '../../kit/checkers/finding.ts';
@@ -77,7 +79,7 @@ export class Runner {
   async run(faults: readonly PlannedFault[]): Promise<Run> {
     const { handle, createHandler = () => handle!, commit = 'after' } = this.#check;
     const blockedMs = faults.some(({ kind }) => kind === 'delay')
-      ? BLOCKED.factor * this.#callMs[this.#callMs.length >> 1]! + BLOCKED.heldCallMs
+      ? BLOCKED.factor * median(this.#callMs) + BLOCKED.heldCallMs
       : BLOCKED.factor * this.#callMs.at(-1)! + BLOCKED.pausedMemberMs;
     const handlerTimeoutMs = this.#check.handlerTimeoutMs ?? HANDLER_TIMEOUT_MS;
     const options = { createHandler, commit, handlerTimeoutMs, blockedMs, batchSize: this.#batchSize };

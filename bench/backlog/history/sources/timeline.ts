@@ -1,4 +1,6 @@
 /** Gives each reading its time in seconds, from the written times or from `--interval`. */
+
+import { percentile } from '@mqlab/core/support/statistics.ts';
 import { DAY_SECONDS, durationSeconds } from '@mqlab/core/support/units.ts';
 import { errorAt, type Remark, where } from './messages.ts';
 import type { Moment, Sheet } from './sheet.ts';
@@ -14,7 +16,8 @@ const USE_ISO = 'Write the times as 2025-01-31 14:00:00';
 
 const stepsOf = (times: readonly number[]): number[] => times.slice(1).map((time, at) => time - times[at]!);
 const modulo = (value: number, period: number): number => ((value % period) + period) % period;
-const median = (values: readonly number[]): number => Float64Array.from(values).sort()[(values.length - 1) >> 1] ?? 0;
+/** A step that occurs. The mean of the two in the middle may be halfway to a gap. */
+const usualStep = (steps: readonly number[]): number => (steps.length === 0 ? 0 : percentile(steps, 50));
 
 export function timelineOf({ moments, flags, remark }: Sheet): Timeline {
   const interval = flags.interval === undefined ? undefined : durationSeconds('--interval', flags.interval);
@@ -44,7 +47,7 @@ export function timelineOf({ moments, flags, remark }: Sheet): Timeline {
   let seconds = orders[0]!;
   if (frame === 'clock') seconds = acrossMidnight(moments, seconds);
   if (['clock', 'local', 'yearless'].includes(frame)) seconds = acrossClockChanges(moments, seconds, remark);
-  if (interval !== undefined && moments.length > 1 && Math.abs(median(stepsOf(seconds))) !== interval)
+  if (interval !== undefined && moments.length > 1 && Math.abs(usualStep(stepsOf(seconds))) !== interval)
     remark('The readings have their own times, so --interval is ignored.', '读数自带时间，已忽略 --interval。');
   const isCertain = orders.every((order) => order[0] === seconds[0]);
   return { seconds, kind: frame === 'utc' && isCertain ? 'epoch' : 'written' };
@@ -68,7 +71,7 @@ function dateOrders(moments: readonly Moment[], frame: string): number[][] {
   // Readings that continue evenly through midnight have not skipped a month.
   const even = orders.filter((_, order) => {
     const sizes = steps[order]!.map(Math.abs);
-    return sizes[differs]! <= Math.min(2 * median(sizes), DAY_SECONDS / 2);
+    return sizes[differs]! <= Math.min(2 * usualStep(sizes), DAY_SECONDS / 2);
   });
   if (even.length === 1) return even;
   throw errorAt(
@@ -94,7 +97,7 @@ function acrossMidnight(moments: readonly Moment[], times: readonly number[]): n
 /** Removes the hour that daylight saving time repeats or skips at night, between evenly spaced readings. */
 function acrossClockChanges(moments: readonly Moment[], times: readonly number[], remark: Remark): number[] {
   const steps = stepsOf(times);
-  const usual = median(steps);
+  const usual = usualStep(steps);
   const direction = Math.sign(usual);
   if (steps.length < 3 || Math.abs(usual) > HOUR) return [...times];
   let shift = 0;

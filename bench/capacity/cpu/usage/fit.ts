@@ -1,4 +1,6 @@
 /** Fits the CPU time per unit of work to measurements of Apache Kafka, and predicts others with it. */
+
+import { mean } from '@mqlab/core/support/statistics.ts';
 import { RECORDED_CONSTANTS } from '../../measurement/kafka/recorded.ts';
 import type { TopicLoad } from '../../model/question.ts';
 import { leastSquares } from '../least-squares.ts';
@@ -10,7 +12,7 @@ const FETCH_SECONDS = [0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032];
 const ERROR_TOLERANCE = 1.1;
 
 function meanOf({ rounds }: Measurement, field: keyof Measurement['rounds'][number]): number {
-  return rounds.reduce((total, round) => total + round[field]!, 0) / rounds.length;
+  return mean(rounds.map((round) => round[field]!));
 }
 
 export const measuredCores = (each: Measurement): number => meanOf(each, 'cores');

@@ -5,8 +5,8 @@
  * in a window that was scraped had no traffic.
  */
 
+import { mean, median } from '@mqlab/core/support/statistics.ts';
 import type { Reader } from '../../../common/prometheus/reader.ts';
-import { sum } from '../../model/demand.ts';
 
 export interface Window {
   readonly seconds: number;
@@ -33,8 +33,6 @@ const WINDOWS_MIN = 3;
 /** The share of the usual samples that a window needs. `rate` is too low for one that is partly empty. */
 const FULL_WINDOW = 0.85;
 
-const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
-
 /** Returns undefined if the series have too few samples for a rate. */
 export async function findWindow(reader: Reader, series: string): Promise<Window | undefined> {
   for (const seconds of WINDOWS_SECONDS.filter((each) => each * WINDOWS_MIN <= reader.seconds)) {
@@ -51,12 +49,12 @@ export async function coverageOf(reader: Reader, window: Window, samples: string
   const scraped = await reader.timeline(targets, window.seconds);
   const counts = scraped.map(({ value }) => value);
   // A broker that does not return may have been removed. The windows after that describe today's cluster.
-  const usual = Math.min(median(counts), Math.max(...counts.slice(-WINDOWS_MIN)));
+  const usual = counts.length === 0 ? 0 : Math.min(median(counts), Math.max(...counts.slice(-WINDOWS_MIN)));
   return {
     isScraped: `and on () ${targets}`,
     scrapedSeconds: scraped.length * window.seconds,
     isComplete: `and on () (${targets} >= ${usual})`,
     completeTimes: scraped.filter(({ value }) => value >= usual).map(({ time }) => time),
-    targetShare: sum(counts, Number) / counts.length / counts.reduce((a, b) => Math.max(a, b), 1),
+    targetShare: mean(counts) / counts.reduce((a, b) => Math.max(a, b), 1),
   };
 }

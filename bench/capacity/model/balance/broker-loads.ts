@@ -126,7 +126,7 @@ export class BrokerLoads {
         worst[0] = change[rate];
         if (worst.length > 1) worst.sort((a, b) => a - b);
       }
-      return { name, broker, demand: rates[rate] + sum(worst, (each) => each), capacity, limit };
+      return { name, broker, demand: rates[rate] + sum(worst), capacity, limit };
     };
     const link = usableLink(this.#question);
     const directions = [

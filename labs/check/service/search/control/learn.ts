@@ -1,4 +1,6 @@
 /** Learns a further outcome from messages that no fault has touched, and what it adds to each total. */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { Search } from '../../faults/profile.ts';
 import { groupBy } from '../../group-by.ts';
 import { overwrittenIn } from '../../judge/erasure.ts';
@@ -108,8 +110,8 @@ export async function learnOutcomes(rig: Rig, examples: readonly Example[], orig
   for (const total of usual) {
     const own = added[0]!.isLater ? all : all.filter((each) => totals.open.has(each));
     const former = (each: Message): number => (before.get(each)?.now.get(total) ?? total.amountOf)(each);
-    const excess = growths.get(total)! - sumOf(owed.get(total)!.filter((_, at) => isDue(open[at]!)));
-    if (own.length > 0) fit(rig, total, own, excess + sumOf(own.map(former)), former, origin !== 'fault');
+    const excess = growths.get(total)! - sum(owed.get(total)!.filter((_, at) => isDue(open[at]!)));
+    if (own.length > 0) fit(rig, total, own, excess + sum(own.map(former)), former, origin !== 'fault');
   }
   for (const total of [...places, ...sums.filter((each) => followsAll(rig, each, all))]) {
     if (all.length === 0) break;
@@ -163,16 +165,12 @@ function fit(
         return (each) => (share || 0) * total.amountOf(each);
       },
   );
-  const usual = sumOf(messages.map(total.amountOf));
+  const usual = sum(messages.map(total.amountOf));
   const even: Rule = () => (each) => (usual === 0 ? actual / messages.length : (actual / usual) * total.amountOf(each));
   const isSolvable = isFree && (usual === 0 || outcomes.length === 1);
   const rules: Rule[] = [() => total.amountOf, () => () => 0, ...byColumn, ...(isSolvable ? [even] : [])];
   const rule = rules.find(fits);
   for (const outcome of rule === undefined ? [] : outcomes) outcome.amounts.set(total, rule!(outcome));
-}
-
-function sumOf(amounts: readonly number[]): number {
-  return amounts.reduce((sum, each) => sum + each, 0);
 }
 
 /** The names of the effects of the reference that an outcome does not have. */

@@ -5,6 +5,8 @@
  * - With FINAL, the rows of a key can be in any part, so buckets go by its hash. A read fetches the keys of new parts.
  * - A table without parts is scanned for each read.
  */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import { groupBy } from '../../group-by.ts';
 import type { Client } from './client.ts';
 import { lineOf, quoteAll } from './literal.ts';
@@ -82,7 +84,7 @@ export class PagedBuckets implements Buckets {
     if (fresh.some(({ version }) => this.#byPart.get(version)!.size === 0)) throw new MergedError();
     const sums = new Map([...this.#byPart.values()].flatMap((each) => [...each]));
     // A merge alone renames pages, which must not look like a write.
-    if (sumOf([...sums.values()]) !== sumOf([...this.#listed.values()])) this.#listed = sums;
+    if (sum([...sums.values()]) !== sum([...this.#listed.values()])) this.#listed = sums;
     return checksumsOf(this.#listed);
   }
 
@@ -235,13 +237,9 @@ function checksumsOf(sums: Sums): [string, string][] {
 }
 
 export function pagesIn(parts: readonly Part[]): number {
-  return Math.ceil(Math.max(1, rowsIn(parts) / PAGE.rows, sumOf(parts.map(({ bytes }) => bytes)) / PAGE.bytes));
+  return Math.ceil(Math.max(1, rowsIn(parts) / PAGE.rows, sum(parts.map(({ bytes }) => bytes)) / PAGE.bytes));
 }
 
 export function rowsIn(parts: readonly Part[]): number {
-  return sumOf(parts.map(({ rows }) => rows));
-}
-
-function sumOf(numbers: readonly number[]): number {
-  return numbers.reduce((sum, each) => sum + each, 0);
+  return sum(parts.map(({ rows }) => rows));
 }
