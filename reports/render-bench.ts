@@ -1,4 +1,6 @@
 /** Renders the report of a benchmark run: its results by group, then charts, tables and the environment. */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { ChartSpec } from './chart-spec.ts';
 import { markdownFence, markdownText } from './escape.ts';
 import { formatNumber, formatQuantity, formatSpread } from './format.ts';
@@ -32,9 +34,7 @@ export function renderBench(run: BenchRunData): string {
 }
 
 function groupsOf(results: readonly BenchResult[]): [string, BenchResult[]][] {
-  const groups = new Map<string, BenchResult[]>();
-  for (const result of results) groups.set(result.group, [...(groups.get(result.group) ?? []), result]);
-  return [...groups];
+  return [...groupBy(results, ({ group }) => group)];
 }
 
 function resultTable(results: readonly BenchResult[]): string {

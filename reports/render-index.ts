@@ -3,6 +3,8 @@
  *
  * A claim that two labs tested has one row per lab. If they disagree, the summary shows the verdict of each.
  */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { markdownCellCode, markdownText } from './escape.ts';
 import { formatNumber } from './format.ts';
 import { claimSummary, claimVerdictText, evidenceFile, markdownTable, reportFile } from './markdown-blocks.ts';
@@ -86,10 +88,8 @@ const byNumber = new Intl.Collator('en', { numeric: true }).compare;
 
 /** Groups are ordered by their numbers, and entries by id. */
 function groups(judged: readonly Judged[]): [string, Judged[]][] {
-  const byGroup = new Map<string, Judged[]>();
   const sorted = judged.toSorted(({ claim: a }, { claim: b }) => byNumber(a.group, b.group) || byNumber(a.id, b.id));
-  for (const entry of sorted) byGroup.set(entry.claim.group, [...(byGroup.get(entry.claim.group) ?? []), entry]);
-  return [...byGroup];
+  return [...groupBy(sorted, ({ claim }) => claim.group)];
 }
 
 function claimTable(entries: readonly Judged[]): string {

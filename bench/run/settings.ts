@@ -1,6 +1,6 @@
 /** The names and values of `--set` and `--sweep`: the shape of the workload, and Kafka's settings. */
 
-import { nearestName } from '@mqlab/core/config/config-definition.ts';
+import { nearestName } from '@mqlab/core/support/spelling.ts';
 import { type Limits, namesMessages, numberWithin, parseMessageRate, parseRate } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { isSecret, namesIn, SCOPES, type Scope } from '../engine/settings.ts';

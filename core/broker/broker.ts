@@ -12,6 +12,7 @@ import { addressText } from '../ports/address.ts';
 import type { Address } from '../ports/network.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { RequestHandler } from '../rpc/server-connection.ts';
+import { messageOf } from '../support/errors.ts';
 import { brokerMetrics } from './broker-metrics.ts';
 import { BrokerRole } from './broker-role.ts';
 import type { BrokerConfig } from './config/broker-config.ts';
@@ -140,7 +141,7 @@ export class Broker {
   }
 
   private metadataFailed(error: unknown): void {
-    const cause = error instanceof Error ? error.message : String(error);
+    const cause = messageOf(error);
     if (this.isAlone) this.onLog(`the metadata is read-only until the next restart: ${cause}`);
     else this.shutDownBecauseOf(cause);
   }
@@ -463,7 +464,7 @@ export class Broker {
     const notClean = (error: unknown): void => {
       isMetadataClean = false;
       this.onLog(
-        `failed to close the metadata log cleanly; it will be recovered on the next start: ${error instanceof Error ? error.message : error}`,
+        `failed to close the metadata log cleanly; it will be recovered on the next start: ${messageOf(error)}`,
       );
     };
     await this.node?.close().catch(notClean);

@@ -1,5 +1,6 @@
 import { errorOf } from '../protocol/errors.ts';
 import { RpcError } from '../rpc/rpc-error.ts';
+import { messageOf } from '../support/errors.ts';
 
 /**
  * What is known about the effect of a failed call.
@@ -98,7 +99,7 @@ export function connectionError(error: unknown, context: string): ClientError {
     const retriable = kind !== 'UNSUPPORTED_VERSION' && kind !== 'CLOSED' && kind !== AUTHENTICATION_FAILED;
     return new ClientError(kind, `${context}: ${error.message}`, { retriable, outcome, cause: error });
   }
-  return new ClientError('UNKNOWN', `${context}: ${error instanceof Error ? error.message : String(error)}`, {
+  return new ClientError('UNKNOWN', `${context}: ${messageOf(error)}`, {
     outcome: 'unknown',
     cause: error,
   });

@@ -1,3 +1,5 @@
+import { editDistance } from '../support/spelling.ts';
+
 /** A client setting is unknown, invalid or in conflict with another. `setting` is its name. */
 export class ConfigError extends Error {
   readonly setting: string;
@@ -126,22 +128,8 @@ export function parseSettings<S extends Settings>(settings: S, input: Readonly<R
 }
 
 function unknownSetting(name: string, known: readonly string[]): ConfigError {
-  const near = known.filter((each) => editDistance(each, name) <= 3);
+  const near = known.filter((each) => Math.abs(each.length - name.length) <= 3 && editDistance(each, name) <= 3);
   const hint =
     near.length > 0 ? `did you mean ${near.join(' or ')}?` : `known settings: ${[...known].sort().join(', ')}`;
   return new ConfigError(name, `unknown setting ${JSON.stringify(name)}; ${hint}`);
-}
-
-function editDistance(a: string, b: string): number {
-  if (Math.abs(a.length - b.length) > 3) return 4;
-  let previous = Array.from({ length: b.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const change = a[i - 1] === b[j - 1] ? 0 : 1;
-      row.push(Math.min(previous[j]! + 1, row[j - 1]! + 1, previous[j - 1]! + change));
-    }
-    previous = row;
-  }
-  return previous[b.length]!;
 }

@@ -1,3 +1,4 @@
+import { isSameList } from '../support/lists.ts';
 import { directoryIdOf, NO_LEADER, type PartitionImage, RECOVERING, UNASSIGNED_DIRECTORY } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
@@ -75,13 +76,13 @@ export function changePartition(
   const lostReplica = before.replicas.some((id) => !replicas.includes(id));
   const change = {
     ...(leader !== before.leader || lostReplica ? { leader } : {}),
-    ...(same(isr, before.inSyncReplicas) ? {} : { isr }),
-    ...(same(replicas, before.replicas) ? {} : { replicas }),
-    ...(same(adding, before.addingReplicas) ? {} : { addingReplicas: adding }),
-    ...(same(removing, before.removingReplicas) ? {} : { removingReplicas: removing }),
-    ...(same(directories, before.directories) ? {} : { directories }),
-    ...(same(eligible, before.eligibleLeaderReplicas) ? {} : { eligibleLeaderReplicas: eligible }),
-    ...(same(lastKnownElr, before.lastKnownElr) ? {} : { lastKnownElr }),
+    ...(isSameList(isr, before.inSyncReplicas) ? {} : { isr }),
+    ...(isSameList(replicas, before.replicas) ? {} : { replicas }),
+    ...(isSameList(adding, before.addingReplicas) ? {} : { addingReplicas: adding }),
+    ...(isSameList(removing, before.removingReplicas) ? {} : { removingReplicas: removing }),
+    ...(isSameList(directories, before.directories) ? {} : { directories }),
+    ...(isSameList(eligible, before.eligibleLeaderReplicas) ? {} : { eligibleLeaderReplicas: eligible }),
+    ...(isSameList(lastKnownElr, before.lastKnownElr) ? {} : { lastKnownElr }),
     ...(recoveryState === before.leaderRecoveryState ? {} : { leaderRecoveryState: recoveryState }),
   };
   if (Object.keys(change).length === 0) return null;
@@ -171,8 +172,4 @@ function elect(
   const unclean = lastResort ?? (election === 'unclean' ? replicas.find(isAble) : undefined);
   if (unclean !== undefined) return { leader: unclean, isr: [unclean], isUnclean: true };
   return { leader: NO_LEADER, isr, isUnclean: false };
-}
-
-export function same<T>(a: readonly T[], b: readonly T[]): boolean {
-  return a.length === b.length && a.every((each, i) => each === b[i]);
 }

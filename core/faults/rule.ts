@@ -4,8 +4,8 @@
  * Invariant: no export has a type from valibot. The package bundles valibot, so users do not have its declarations.
  */
 import * as v from 'valibot';
-import { nearestName } from '../config/config-definition.ts';
 import { ERRORS, type ErrorName } from '../protocol/errors.ts';
+import { nearestName } from '../support/spelling.ts';
 import { CLIENT_APIS } from './client-apis.ts';
 import { canName } from './request-subjects.ts';
 

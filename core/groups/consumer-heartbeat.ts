@@ -1,4 +1,5 @@
 import { ErrorCode } from '../protocol/errors.ts';
+import { isSameList } from '../support/lists.ts';
 import {
   type ConsumerGroup,
   type ConsumerMember,
@@ -219,7 +220,7 @@ export function progress(
   const hasSubscriptionChanged =
     isNew ||
     metadata.subscribedTopicRegex !== before.subscribedTopicRegex ||
-    !sameNames(metadata.subscribedTopicNames, before.subscribedTopicNames);
+    !isSameList(metadata.subscribedTopicNames, before.subscribedTopicNames);
   if (hasSubscriptionChanged) dropUnusedRegex(draft, before.subscribedTopicRegex);
   const haveTopicsChanged =
     areRegexesDue(draft.group, metadata.subscribedTopicRegex, env) && resolveRegexes(draft, env, maySee);
@@ -336,17 +337,13 @@ function metadataOf(member: ConsumerMember): MemberMetadata {
   return metadata;
 }
 
-function sameNames(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((name, i) => name === b[i]);
-}
-
 function sameMetadata(a: MemberMetadata, b: MemberMetadata): boolean {
   return (
     a.instanceId === b.instanceId &&
     a.rackId === b.rackId &&
     a.clientId === b.clientId &&
     a.clientHost === b.clientHost &&
-    sameNames(a.subscribedTopicNames, b.subscribedTopicNames) &&
+    isSameList(a.subscribedTopicNames, b.subscribedTopicNames) &&
     a.subscribedTopicRegex === b.subscribedTopicRegex &&
     a.rebalanceTimeoutMs === b.rebalanceTimeoutMs &&
     a.serverAssignor === b.serverAssignor &&

@@ -1,4 +1,5 @@
 import { ErrorCode } from '../protocol/errors.ts';
+import { isSameList } from '../support/lists.ts';
 import { simple } from './assignors/simple.ts';
 import { type HeartbeatRefusal, refuse } from './consumer-heartbeat.ts';
 import {
@@ -159,7 +160,7 @@ function updateMember(draft: ShareGroupDraft, before: ShareMember, request: Shar
         ? before.subscribedTopicNames
         : [...new Set(request.subscribedTopicNames)].sort(),
   };
-  const isSameSubscription = sameNames(value.subscribedTopicNames, before.subscribedTopicNames);
+  const isSameSubscription = isSameList(value.subscribedTopicNames, before.subscribedTopicNames);
   const isSame =
     !isNew &&
     isSameSubscription &&
@@ -168,10 +169,6 @@ function updateMember(draft: ShareGroupDraft, before: ShareMember, request: Shar
     value.clientHost === before.clientHost;
   if (!isSame) draft.emit({ type: 'shareMember', groupId, memberId, value });
   return !isSameSubscription;
-}
-
-function sameNames(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((name, i) => name === b[i]);
 }
 
 function bumpEpochIfNeeded(draft: ShareGroupDraft, { topics }: ShareGroupEnvironment, isForced: boolean): boolean {

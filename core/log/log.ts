@@ -3,6 +3,7 @@ import { type Files, FilesError } from '../ports/files.ts';
 import type { Random } from '../ports/random.ts';
 import { ErrorCode } from '../protocol/errors.ts';
 import { batchesIn, type RecordBatch } from '../protocol/record-batch.ts';
+import { messageOf } from '../support/errors.ts';
 import type { AbortedTransaction } from './aborted-index.ts';
 import { type AppendOrigin, type AppendResult, appended, type Rejected, rejected } from './append-result.ts';
 import { validateBatch } from './append-validation.ts';
@@ -507,7 +508,7 @@ export class Log {
 
   private goOffline(error: unknown): void {
     if (this.offlineReason !== null) return;
-    this.offlineReason = error instanceof Error ? error.message : String(error);
+    this.offlineReason = messageOf(error);
     this.onProblem(`the log is offline: ${this.offlineReason}`);
     this.onOffline(this, this.offlineReason);
   }

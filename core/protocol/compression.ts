@@ -1,4 +1,5 @@
 import { constants, gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { messageOf } from '../support/errors.ts';
 import { decodeLz4, decodeSnappy } from './block-decoders.ts';
 import { compressLz4, decompressLz4 } from './lz4-frame.ts';
 import { compressSnappy, decompressSnappy } from './snappy-block.ts';
@@ -92,7 +93,7 @@ function guarded(type: CompressionType, run: () => Buffer): Buffer {
     return run();
   } catch (error) {
     if (error instanceof WireError) throw error;
-    throw new WireError(`${type}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new WireError(`${type}: ${messageOf(error)}`);
   }
 }
 

@@ -10,6 +10,7 @@ import type { EndQuorumEpoch } from '../protocol/messages/54-end-quorum-epoch.ts
 import type { FetchSnapshot } from '../protocol/messages/59-fetch-snapshot.ts';
 import { RecordBatchBuilder } from '../protocol/record-batch-builder.ts';
 import type { RequestOf, ResponseInput } from '../protocol/schema.ts';
+import { messageOf } from '../support/errors.ts';
 import { Applier } from './applier.ts';
 import { controlBatch, firstVotersRecords, leaderChangeRecord, votersRecord } from './control-batches.ts';
 import { ElectionStateFile } from './election-state-file.ts';
@@ -404,7 +405,7 @@ export class MetadataQuorum {
 
   private fail(error: unknown): void {
     if (this.ended !== null) return;
-    this.end(`the metadata quorum has failed: ${error instanceof Error ? error.message : String(error)}`);
+    this.end(`the metadata quorum has failed: ${messageOf(error)}`);
     this.failure = error;
     this.log.abandon();
     this.options.onFatal(error);

@@ -3,6 +3,7 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { Fetch } from '../protocol/messages/01-fetch.ts';
 import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.ts';
 import type { SendOptions } from '../rpc/rpc-client.ts';
+import { messageOf } from '../support/errors.ts';
 import { type FetcherSettings, fetchRequest, wantedOf } from './fetch-request.ts';
 import { FetcherSession, type WantedPartition } from './fetcher-session.ts';
 import { beginAt, takeRecords, truncate, truncateToAgree } from './follower-log.ts';
@@ -390,8 +391,4 @@ function isOfSession(errorCode: number): boolean {
     errorCode === ErrorCode.INVALID_FETCH_SESSION_EPOCH ||
     errorCode === ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR
   );
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

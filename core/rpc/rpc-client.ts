@@ -6,6 +6,7 @@ import { ApiVersions } from '../protocol/messages/18-api-versions.ts';
 import type { Api, Fields, RequestInput, ResponseOf } from '../protocol/schema.ts';
 import { WireError } from '../protocol/wire-error.ts';
 import { SaslError, type SaslLogin } from '../security/sasl-login.ts';
+import { messageOf } from '../support/errors.ts';
 import { FrameAssembler, type Ownership } from './frame-assembler.ts';
 import { logIn } from './login.ts';
 import { type AnyApi, decodeResponse, encodeRequest, RESPONSE_BYTES_MIN, readCorrelationId } from './request-codec.ts';
@@ -158,7 +159,7 @@ export class RpcClient {
     try {
       connection = await ports.network.connect(address, complete.connectTimeoutMs);
     } catch (error) {
-      const message = `no connection to ${addressText(address)}: ${error instanceof Error ? error.message : error}`;
+      const message = `no connection to ${addressText(address)}: ${messageOf(error)}`;
       throw new RpcError(isRefusal(error) ? 'authentication-failed' : 'connect-failed', 'not-sent', message, error);
     }
     const client = new RpcClient(ports.clock, connection, address, complete);

@@ -1,3 +1,4 @@
+import { firstPassing } from '../support/lists.ts';
 import type { StateBatch, StoredDeliveryState } from './persister.ts';
 
 /**
@@ -87,14 +88,7 @@ export class InFlight {
 
   /** The index of the first run that ends at or after the offset. */
   indexFrom(offset: number): number {
-    let low = 0;
-    let high = this.list.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.list[middle]!.lastOffset < offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstPassing(this.list, ({ lastOffset }) => lastOffset >= offset);
   }
 
   push(run: Run): void {

@@ -16,6 +16,7 @@ import { ELR_FEATURE } from '../controller/eligible-leaders.ts';
 import { scanBatches } from '../log/batch-scan.ts';
 import { SimWorld } from '../ports/sim/world.ts';
 import { recordsOf } from '../protocol/record.ts';
+import { messageOf } from '../support/errors.ts';
 import { INVARIANT_NAMES } from './cluster-invariants.ts';
 import type { OffsetRange } from './disk-damage.ts';
 import { drawStoragePlan, type Episode, type Policy, type StoragePlan } from './storage-plan.ts';
@@ -53,7 +54,7 @@ export async function searchStorage(seed: number): Promise<StorageViolation | nu
     await withCluster(plan.brokers, SETTINGS, use, { seed, controllers: plan.controllers });
     return null;
   } catch (error) {
-    const text = error instanceof Error ? error.message : String(error);
+    const text = messageOf(error);
     const name = VIOLATION_NAMES.find((each) => text.startsWith(`${each}:`));
     return { name: name ?? (text.startsWith('the cluster does not recover') ? 'LIVENESS' : 'ERROR'), text };
   }

@@ -1,3 +1,4 @@
+import { sleep } from '../ports/clock.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { SimRandom } from '../ports/sim/random.ts';
 import { ErrorCode } from '../protocol/errors.ts';
@@ -42,7 +43,7 @@ export class PlanProducer {
         if (offset === null) return;
         sequence += ids.length;
         if (this.isEnding) break;
-        await pause(ports, this.random.integer(60));
+        await sleep(ports.clock, this.random.integer(60));
       }
     });
   }
@@ -84,11 +85,7 @@ export class PlanProducer {
           // Retry after a lost connection.
         }
       }
-      await pause(ports, 5 + this.random.integer(30));
+      await sleep(ports.clock, 5 + this.random.integer(30));
     }
   }
-}
-
-function pause(ports: Ports, ms: number): Promise<void> {
-  return new Promise((resolve) => ports.clock.setTimer(ms, resolve));
 }

@@ -15,6 +15,7 @@ import { BrokerConfig } from '../broker/config/broker-config.ts';
 import { addressText } from '../ports/address.ts';
 import { realPorts } from '../ports/real/ports.ts';
 import { removeScratch } from '../ports/real/scratch-directory.ts';
+import { messageOf } from '../support/errors.ts';
 import type { Order, Reply } from './control-protocol.ts';
 import { FaultyNetwork } from './faulty-network.ts';
 import { PowerLossFiles } from './power-loss-files.ts';
@@ -112,7 +113,7 @@ function take(chunk: Buffer): void {
     obey(order).then(
       () => reply({ done: order.number }),
       (error: unknown) => {
-        log(error instanceof Error ? error.message : String(error));
+        log(messageOf(error));
         process.exit(1);
       },
     );

@@ -4,9 +4,9 @@ import { statSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { readText } from '@mqlab/core/cli/kit/text-file.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type Language, languages } from '@mqlab/reports/language/languages.ts';
-import { attempt } from '../check/service/attempt.ts';
 import { acceptanceLines } from '../check/service/report/acceptance.ts';
 import { stepAfterRepeats } from '../check/service/report/remedies.ts';
 import {

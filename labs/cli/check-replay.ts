@@ -1,7 +1,7 @@
 /** Keeps a replay isolated if its token's check or the service's config file is. Only `--isolate false` overrides that. */
 import { resolve } from 'node:path';
 import { note } from '@mqlab/core/cli/kit/output.ts';
-import { attempt } from '../check/service/attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { allowedTexts } from '../check/service/isolation/allowed.ts';
 import type { ServiceCheck } from '../check/service/options.ts';
 import { checkTypes } from '../check/service/setup/option-types.ts';

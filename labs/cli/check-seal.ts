@@ -8,8 +8,8 @@ import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { attempt } from '../check/service/attempt.ts';
 
 const CIPHER = 'aes-256-gcm';
 const KEY_FILE = 'replay.key';

@@ -14,12 +14,13 @@ import {
   type ShareConsumerOptions,
 } from '@mqlab/core/client/share/share-consumer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { messageOf } from '@mqlab/core/support/errors.ts';
 
 /** Reports an error that no call can return, as the Java client logs it. A repeated one is reported once. */
 function warn(what: string): (error: unknown) => void {
   let last = '';
   return (error) => {
-    const message = `${what}: ${error instanceof Error ? error.message : String(error)}`;
+    const message = `${what}: ${messageOf(error)}`;
     if (message !== last) process.emitWarning(message, 'MqlabWarning');
     last = message;
   };

@@ -4,6 +4,8 @@
  *
  * Steps keep their order. The decisive step is never omitted. A step that matches no phrase is shown with its label.
  */
+
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import type { FixedRun, StoryStep, Witness } from '../run-data.ts';
@@ -62,7 +64,7 @@ export function matchesPattern(pattern: string, text: string): boolean {
 
 /** Each `*` is a group. */
 function regExpOf(pattern: string): RegExp {
-  const source = pattern.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
+  const source = pattern.split('*').map(escapeRegExp);
   return new RegExp(`^${source.join('(.*)')}$`);
 }
 

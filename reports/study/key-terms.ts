@@ -1,4 +1,6 @@
 /** The terms that the quiz and the flash cards show with an answer. */
+
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import type { Language } from '../language/languages.ts';
 import type { QuestionText } from '../template.ts';
 import { listIn, type Question } from './load-questions.ts';
@@ -9,7 +11,7 @@ const FOLLOW_UP_TERMS_MAX = 6;
 function contains(text: string, term: string, lowerText: string = text.toLowerCase()): boolean {
   // Most terms do not occur, and compiling a pattern for each would be slow.
   if (!lowerText.includes(term.toLowerCase())) return false;
-  const pattern = term.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const pattern = escapeRegExp(term);
   return new RegExp(`(?<![a-z0-9._-])${pattern}s?(?![a-z0-9_-]|\\.[a-z])`, 'i').test(text);
 }
 

@@ -1,6 +1,7 @@
 /** Reduces run data to the results that the questions quote, and stores it with the questions. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { CodeExcerpt, LabRunData, VerdictRow } from '../run-data.ts';
 import { namesIn } from '../template.ts';
 import { labsOf, type Question } from './load-questions.ts';
@@ -15,11 +16,7 @@ const pathOnly = (file: CodeExcerpt): CodeExcerpt => ({ ...file, text: '' });
 
 /** One row per claim and variant, with the total number of runs. A violation is preferred as the representative. */
 function representativeRows(rows: readonly VerdictRow[]): VerdictRow[] {
-  const groups = new Map<string, VerdictRow[]>();
-  for (const row of rows) {
-    const key = `${row.claim} ${row.variant}`;
-    groups.set(key, [...(groups.get(key) ?? []), row]);
-  }
+  const groups = groupBy(rows, ({ claim, variant }) => `${claim} ${variant}`);
   return [...groups.values()].map((group) => ({
     ...(group.find((row) => row.verdict === 'violated') ?? group[0]!),
     runs: group.reduce((sum, row) => sum + row.runs, 0),

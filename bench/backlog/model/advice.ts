@@ -1,6 +1,6 @@
 /** Sizes each remedy for a deadline, and recommends the simplest one that meets it. */
 
-import { largest, maxBy } from '@mqlab/core/support/lists.ts';
+import { firstPassing, largest, maxBy } from '@mqlab/core/support/lists.ts';
 import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import type { Backlog } from './backlog.ts';
 import { utilizationOf } from './consumer.ts';
@@ -138,13 +138,7 @@ interface Trial {
 
 function smallestOf(backlog: Backlog, sizes: readonly number[], passes: (size: number) => boolean): number | undefined {
   if (backlog.partitions.length <= SCANNED_PARTITIONS_MAX) return sizes.find(passes);
-  let [low, high] = [0, sizes.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (passes(sizes[middle]!)) high = middle;
-    else low = middle + 1;
-  }
-  return sizes[low];
+  return sizes[firstPassing(sizes, passes)];
 }
 
 function sizesOf(backlog: Backlog, name: ScalingRemedy): number[] {

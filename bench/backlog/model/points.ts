@@ -1,15 +1,11 @@
 /** Looks up values on a curve that is given as points. */
+
+import { firstPassing } from '@mqlab/core/support/lists.ts';
 import type { Point } from './backlog.ts';
 
 /** The index of the first point beyond x, or their number. The points are ordered by x. */
 export function indexAfter(points: readonly Point[], x: number): number {
-  let [low, high] = [0, points.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (points[middle]![0] > x) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return firstPassing(points, (point) => point[0] > x);
 }
 
 /** Interpolates between points that are ordered by x. Outside them, it returns the nearest y. */

@@ -6,6 +6,7 @@
  * base offset (KIP-98), so it can be overwritten.
  */
 import { batchBytesAt, RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
+import { firstPassing } from '@mqlab/core/support/lists.ts';
 
 interface Held {
   readonly region: Buffer;
@@ -74,15 +75,7 @@ export class HeldBatches {
 
   /** Returns the index of the batch that contains the offset, or of the oldest batch if it was evicted. */
   private indexOf(offset: number): number {
-    let low = 0;
-    let high = this.held.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const { baseOffset, records } = this.held[middle]!;
-      if (baseOffset + records <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstPassing(this.held, ({ baseOffset, records }) => baseOffset + records > offset);
   }
 
   private nextRegion(): void {

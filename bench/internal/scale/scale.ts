@@ -8,6 +8,7 @@
  */
 
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { registerCleanup } from '../../common/cleanup/cleanups.ts';
 import { type ClusterAccess, ClusterResources, connectTo } from '../../common/cleanup/cluster-resources.ts';
@@ -19,7 +20,7 @@ import { createOwnTopics, createTopics, topicNames } from './many-partitions.ts'
 import type { ScalePlan } from './scale-plan.ts';
 import { SpreadLoad, type SpreadSample } from './spread-load.ts';
 import { ManyPartitions, type PartitionsSample } from './starts.ts';
-import { delay, startTimed, type TimedNode } from './timed-node.ts';
+import { startTimed, type TimedNode } from './timed-node.ts';
 
 export interface ScaleData {
   /** By number of partitions. */
@@ -151,10 +152,10 @@ async function measureConnections(plan: ScalePlan, progress: (text: string) => v
     for (let round = 0; round < plan.rounds; round++) {
       progress(`throughput with ${plan.connections} idle connections, round ${round + 1} of ${plan.rounds}`);
       const without = await load.run(node, topics, plan);
-      await delay(plan.settleMs);
+      await sleep(plan.settleMs);
       const before = processUsage(node.pid);
       await quiet.open(node.bootstrap, plan.connections);
-      await delay(plan.settleMs);
+      await sleep(plan.settleMs);
       const after = processUsage(node.pid);
       const bytesPerConnection =
         before === null || after === null ? null : (after.rssBytes - before.rssBytes) / plan.connections;

@@ -1,5 +1,7 @@
 /** Starts a broker, and measures its startup time and idle cost. The caller owns the data directory. */
+
 import { readdirSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { processUsage } from '../../common/measure/process-usage.ts';
 import { type RunningServer, startServer } from '../../common/programs/start-server.ts';
 import { brokerCommand } from '../peers/mqlab/server-process.ts';
@@ -36,17 +38,13 @@ export interface IdleCost {
 
 /** Measures the process while it receives no requests. Returns null without /proc. */
 export async function idleCost(pid: number, settleMs: number, idleMs: number): Promise<IdleCost | null> {
-  await delay(settleMs);
+  await sleep(settleMs);
   const before = processUsage(pid);
   const startMs = performance.now();
-  await delay(idleMs);
+  await sleep(idleMs);
   const after = processUsage(pid);
   const handles = openHandles(pid);
   if (before === null || after === null || handles === null) return null;
   const cpuPercent = ((after.cpuSeconds - before.cpuSeconds) / ((performance.now() - startMs) / 1000)) * 100;
   return { rssBytes: after.rssBytes, cpuPercent, handles };
-}
-
-export function delay(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -5,7 +5,7 @@
  * Invariant: a message never contains the value, which may be a secret.
  */
 import { DEFINITIONS, KNOWN } from '../../config/broker-config-lookup.ts';
-import { editDistance, nearestName } from '../../config/config-definition.ts';
+import { editDistance, nearestName } from '../../support/spelling.ts';
 import { parseEndPoint } from './listeners.ts';
 import { hasSasl, protocolOf } from './security-settings.ts';
 import type { ConfigValues } from './values.ts';

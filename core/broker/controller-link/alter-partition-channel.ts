@@ -2,6 +2,7 @@ import type { Clock } from '../../ports/clock.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { AlterPartition } from '../../protocol/messages/56-alter-partition.ts';
 import { RpcError } from '../../rpc/rpc-error.ts';
+import { groupBy } from '../../support/lists.ts';
 import type { ControllerGateway } from './controller-gateway.ts';
 
 /**
@@ -88,12 +89,7 @@ export class AlterPartitionChannel {
   }
 
   private async askOnce(changes: readonly InSyncReplicaChange[]): Promise<readonly InSyncReplicaResult[]> {
-    const byTopic = new Map<string, InSyncReplicaChange[]>();
-    for (const change of changes) {
-      const known = byTopic.get(change.topicId);
-      if (known === undefined) byTopic.set(change.topicId, [change]);
-      else known.push(change);
-    }
+    const byTopic = groupBy(changes, ({ topicId }) => topicId);
     const topics = [...byTopic].map(([topicId, partitions]) => ({
       topicId,
       partitions: partitions.map((each) => ({

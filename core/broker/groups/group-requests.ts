@@ -11,7 +11,6 @@ import type { DescribeGroups } from '../../protocol/messages/15-describe-groups.
 import type { ListGroups } from '../../protocol/messages/16-list-groups.ts';
 import type { OffsetDelete } from '../../protocol/messages/47-offset-delete.ts';
 import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
-import type { RequestCall } from '../requests/request-call.ts';
 
 /**
  * Adapts the classic group requests to the group coordinator, one function per API. Differences between API versions

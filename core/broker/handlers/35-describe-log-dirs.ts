@@ -1,6 +1,7 @@
 import type { DescribedLog } from '../../log/log-manager.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { DescribeLogDirs } from '../../protocol/messages/35-describe-log-dirs.ts';
+import { groupBy } from '../../support/lists.ts';
 import { handlerOf } from '../dispatch/handler.ts';
 
 /**
@@ -34,12 +35,7 @@ export const describeLogDirsHandler = handlerOf(DescribeLogDirs, (broker, reques
 });
 
 function byTopic(logs: readonly DescribedLog[]) {
-  const topics = new Map<string, DescribedLog[]>();
-  for (const log of logs) {
-    const known = topics.get(log.topic);
-    if (known === undefined) topics.set(log.topic, [log]);
-    else known.push(log);
-  }
+  const topics = groupBy(logs, ({ topic }) => topic);
   return [...topics].map(([name, partitions]) => ({
     name,
     partitions: partitions.map(({ partition, bytes, offsetLag, isFuture }) => ({

@@ -1,3 +1,5 @@
+import { groupBy } from '../../support/lists.ts';
+
 /** The share coordinator's APIs group partitions by topic, whereas the coordinator handles them individually. */
 interface Named {
   readonly topicId: string;
@@ -11,12 +13,7 @@ export function flattened<P extends object>(
 
 /** Groups results by topic, in order of first appearance. */
 export function groupedByTopic<A extends Named>(answers: readonly A[]): { topicId: string; partitions: A[] }[] {
-  const topics = new Map<string, A[]>();
-  for (const answer of answers) {
-    const partitions = topics.get(answer.topicId);
-    if (partitions === undefined) topics.set(answer.topicId, [answer]);
-    else partitions.push(answer);
-  }
+  const topics = groupBy(answers, ({ topicId }) => topicId);
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }
 

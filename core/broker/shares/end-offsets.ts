@@ -2,6 +2,7 @@ import type { EndOffset, EndOffsetLookup } from '../../groups/share-offsets.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { ListOffsets } from '../../protocol/messages/02-list-offsets.ts';
 import { RpcError } from '../../rpc/rpc-error.ts';
+import { groupBy } from '../../support/lists.ts';
 import { missingReplicaError } from '../dispatch/current-leader.ts';
 import type { BrokerServices } from '../services.ts';
 
@@ -47,8 +48,11 @@ async function askLeader(
   found: Map<string, EndOffset>,
 ): Promise<void> {
   if (leader < 0) return;
-  const byTopic = new Map<string, number[]>();
-  for (const { topic, partition } of partitions) byTopic.set(topic, [...(byTopic.get(topic) ?? []), partition]);
+  const byTopic = groupBy(
+    partitions,
+    ({ topic }) => topic,
+    ({ partition }) => partition,
+  );
   const timeoutMs = broker.config.number('request.timeout.ms');
   const topics = [...byTopic].map(([name, indexes]) => ({
     name,

@@ -1,6 +1,7 @@
 import type { ClusterImage } from '../../controller/image.ts';
 import { WriteTxnMarkers } from '../../protocol/messages/27-write-txn-markers.ts';
 import { RpcError } from '../../rpc/rpc-error.ts';
+import { groupBy } from '../../support/lists.ts';
 import type { Marker, MarkerWriter } from '../../transactions/marker-writer.ts';
 import type { TopicPartition } from '../../transactions/transaction.ts';
 import { BrokerBatches, type BrokerCalls } from '../broker-calls.ts';
@@ -107,8 +108,11 @@ export class ClusterMarkers implements MarkerWriter {
 }
 
 function requestOf({ marker, partitions }: Item) {
-  const byTopic = new Map<string, number[]>();
-  for (const { topic, partition } of partitions) byTopic.set(topic, [...(byTopic.get(topic) ?? []), partition]);
+  const byTopic = groupBy(
+    partitions,
+    ({ topic }) => topic,
+    ({ partition }) => partition,
+  );
   return {
     producerId: marker.producerId,
     producerEpoch: marker.producerEpoch,

@@ -4,6 +4,7 @@ import { type Clock, sleep } from '../../ports/clock.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { AddPartitionsToTxn } from '../../protocol/messages/24-add-partitions-to-txn.ts';
 import { RpcError } from '../../rpc/rpc-error.ts';
+import { groupBy } from '../../support/lists.ts';
 import type { TopicPartition } from '../../transactions/transaction.ts';
 import type { TransactionCoordinator } from '../../transactions/transaction-coordinator.ts';
 import { BrokerBatches, type BrokerCalls } from '../broker-calls.ts';
@@ -153,8 +154,11 @@ export class TransactionVerifier {
 }
 
 function requestOf({ writer: { transactionalId, producer, addsImplicitly }, partitions }: Item) {
-  const byTopic = new Map<string, number[]>();
-  for (const { topic, partition } of partitions) byTopic.set(topic, [...(byTopic.get(topic) ?? []), partition]);
+  const byTopic = groupBy(
+    partitions,
+    ({ topic }) => topic,
+    ({ partition }) => partition,
+  );
   const topics = [...byTopic].map(([name, indexes]) => ({ name, partitions: indexes }));
   return { transactionalId, ...producer, verifyOnly: !addsImplicitly, topics };
 }

@@ -1,8 +1,8 @@
 import type { Admin } from '../../client/admin/admin.ts';
 import { addressOf, CLIENT_SETTINGS, clientTypesWithSetting, withoutEffect } from '../../client/client-config.ts';
 import { isClientSecuritySetting } from '../../client/security-settings.ts';
-import { nearestName } from '../../config/config-definition.ts';
 import { isProviderSetting } from '../../security/config-providers.ts';
+import { nearestName } from '../../support/spelling.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { readCommandConfig, resolveForCommand } from './command-config.ts';
 import { type Flag, flag } from './flags.ts';

@@ -2,6 +2,7 @@ import { DescribeConfigs } from '../../protocol/messages/32-describe-configs.ts'
 import { IncrementalAlterConfigs } from '../../protocol/messages/44-incremental-alter-configs.ts';
 import { ListConfigResources } from '../../protocol/messages/74-list-config-resources.ts';
 import type { ResponseOf } from '../../protocol/schema.ts';
+import { groupBy } from '../../support/lists.ts';
 import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { asPart, type ItemResults } from './parts.ts';
 
@@ -83,12 +84,7 @@ export function describeConfigsEach(
 ): Promise<ItemResults<readonly ConfigEntry[]>> {
   const byKey = new Map(resources.map((resource) => [`${resource.type}:${resource.name}`, resource]));
   return calls.each<readonly ConfigEntry[]>(byKey.keys(), options, async (left, settle) => {
-    const byOwner = new Map<number | null, string[]>();
-    for (const key of left) {
-      const owner = ownerOf(byKey.get(key)!);
-      if (!byOwner.has(owner)) byOwner.set(owner, []);
-      byOwner.get(owner)!.push(key);
-    }
+    const byOwner = groupBy(left, (key) => ownerOf(byKey.get(key)!));
     const ask = async (owner: number | null, own: readonly string[]): Promise<void> => {
       const configurationKeys = options.names ?? null;
       const asked = own.map((key) => {

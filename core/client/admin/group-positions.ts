@@ -4,6 +4,7 @@ import { DescribeShareGroupOffsets } from '../../protocol/messages/90-describe-s
 import { AlterShareGroupOffsets } from '../../protocol/messages/91-alter-share-group-offsets.ts';
 import { DeleteShareGroupOffsets } from '../../protocol/messages/92-delete-share-group-offsets.ts';
 import type { ResponseOf } from '../../protocol/schema.ts';
+import { groupBy } from '../../support/lists.ts';
 import { brokerError, connectionError } from '../client-error.ts';
 import type { OffsetAndMetadata, PartitionOffset } from '../consumer/offsets.ts';
 import { groupByTopic, keyOf, type TopicPartition } from '../consumer/topic-partition.ts';
@@ -145,12 +146,11 @@ export async function alterShareGroupOffsets(
   groupId: string,
   offsets: readonly PartitionOffset[],
 ): Promise<void> {
-  const topics = new Map<string, { partitionIndex: number; startOffset: number }[]>();
-  for (const { topic, partition, offset } of offsets) {
-    const partitions = topics.get(topic) ?? [];
-    topics.set(topic, partitions);
-    partitions.push({ partitionIndex: partition, startOffset: offset });
-  }
+  const topics = groupBy(
+    offsets,
+    ({ topic }) => topic,
+    ({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset }),
+  );
   await calls.atCoordinator('group', groupId, async (link) => {
     const response = await calls.at(link, AlterShareGroupOffsets, {
       groupId,

@@ -4,6 +4,7 @@ import { Fetch } from '../../protocol/messages/01-fetch.ts';
 import type { ResponseOf } from '../../protocol/schema.ts';
 import { ZERO_UUID } from '../../protocol/writer.ts';
 import { backoffMs } from '../../rpc/backoff.ts';
+import { groupBy } from '../../support/lists.ts';
 import type { ConsumerConfig } from '../client-config.ts';
 import { brokerError, ClientError, connectionError } from '../client-error.ts';
 import type { ClientPorts, Connections } from '../connections.ts';
@@ -191,8 +192,7 @@ export class Fetcher<K, V> {
   private async fetch(nodeId: number, states: readonly PartitionState[]): Promise<void> {
     this.busyNodes.add(nodeId);
     const asked = new Map(states.map((state) => [state.key, { state, offset: state.position! }]));
-    const topics = new Map<string, PartitionState[]>();
-    for (const state of states) topics.set(state.topic, [...(topics.get(state.topic) ?? []), state]);
+    const topics = groupBy(states, ({ topic }) => topic);
     let hasIds = true;
     const session = this.sessionOf(nodeId);
     const requested = [...topics].map(([topic, group]) => {

@@ -1,3 +1,5 @@
+import { groupBy } from '../../support/lists.ts';
+
 /** A partition of a topic. */
 export interface TopicPartition {
   readonly topic: string;
@@ -28,11 +30,5 @@ export function comparePartitions(a: TopicPartition, b: TopicPartition): number 
 
 /** Groups by topic, in order of first appearance. */
 export function groupByTopic<T extends TopicPartition>(partitions: Iterable<T>): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const each of partitions) {
-    const group = groups.get(each.topic);
-    if (group === undefined) groups.set(each.topic, [each]);
-    else group.push(each);
-  }
-  return groups;
+  return groupBy(partitions, ({ topic }) => topic);
 }

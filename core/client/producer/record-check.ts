@@ -1,3 +1,4 @@
+import { messageOf } from '../../support/errors.ts';
 import type { ProducerConfig } from '../client-config.ts';
 import { ClientError } from '../client-error.ts';
 import type { ProducerRecord } from './record.ts';
@@ -27,6 +28,6 @@ export function tooLarge(bytes: number, config: ProducerConfig): ClientError {
 /** Wraps an exception from a serializer or partitioner. */
 export function asSendError(error: unknown): ClientError {
   if (error instanceof ClientError) return error;
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   return new ClientError('SERIALIZATION', message, { cause: error });
 }

@@ -14,6 +14,7 @@ import { ClientError } from '../../client/client-error.ts';
 import { isLoopbackName } from '../../ports/loopback.ts';
 import { isOwnUser, OWN_USER_ONLY } from '../../ports/real/own-user.ts';
 import { crossSiteReason } from '../../security/http-guard.ts';
+import { messageOf } from '../../support/errors.ts';
 import { RuleError } from '../rule.ts';
 import { Control } from './control.ts';
 import { ControlError } from './fault-host.ts';
@@ -131,7 +132,7 @@ function asControlError(error: unknown): ControlError {
   if (error instanceof ControlError) return error;
   if (error instanceof RuleError) return new ControlError(400, error.message, error.field);
   if (error instanceof ClientError) return new ControlError(502, `The request to the cluster failed: ${error.message}`);
-  return new ControlError(500, error instanceof Error ? error.message : String(error));
+  return new ControlError(500, messageOf(error));
 }
 
 function send(response: ServerResponse, status: number, body: unknown): void {

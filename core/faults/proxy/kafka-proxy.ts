@@ -16,6 +16,7 @@ import type { Address, Connection, Listener, Network } from '../../ports/network
 import { Metadata } from '../../protocol/messages/03-metadata.ts';
 import { RpcClient } from '../../rpc/rpc-client.ts';
 import type { SaslLogin } from '../../security/sasl-login.ts';
+import { messageOf } from '../../support/errors.ts';
 import { FaultEngine } from '../fault-engine.ts';
 import { type LinkDirection, Links } from '../link/links.ts';
 import { BrokerRoutes, PROXY_HOST, type Route } from './broker-routes.ts';
@@ -207,7 +208,7 @@ export class KafkaProxy {
           this.links.assign(client, nodeId);
           return { connection: toBroker, nodeId };
         }),
-      onError: (error) => log(error instanceof Error ? error.message : String(error)),
+      onError: (error) => log(messageOf(error)),
       onClosed: () => this.sessions.delete(session),
     });
     this.sessions.add(session);

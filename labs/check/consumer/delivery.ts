@@ -8,6 +8,7 @@
  *   commit is rejected.
  */
 import { clearInterval, clearTimeout, setInterval, setTimeout } from 'node:timers';
+import { messageOf } from '@mqlab/core/support/errors.ts';
 import { Recorder } from '../../kit/history/history.ts';
 import type { CallStyles } from './call-styles.ts';
 import type { FaultPoints, HandledRecord, Handler } from './handler.ts';
@@ -265,7 +266,7 @@ export class Delivery implements Group {
 
   #fail(member: Member, entry: LogEntry, error: unknown): void {
     if (!member.isAlive) return;
-    this.note(`${member.name} fails on ${entry.label}: ${error instanceof Error ? error.message : String(error)}.`);
+    this.note(`${member.name} fails on ${entry.label}: ${messageOf(error)}.`);
     member.exit();
     if (member.isFenced || member.wasFailed) return;
     this.#waitsForZombies = this.#members.some(({ isAlive }) => isAlive);

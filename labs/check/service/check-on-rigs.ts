@@ -1,5 +1,6 @@
 /** A check from its settings to its result, on real or simulated rigs. */
-import { attempt } from './attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import type { Fault } from './plan/fault.ts';
 import { resultOf } from './report/assemble.ts';
 import { firstOffsetLines } from './report/existing-data.ts';

@@ -4,8 +4,9 @@
  * Invariant: each round has a new broker and new instances, and leaves only its result behind. Memory and the cost of
  * reading the effects therefore do not grow with the length of the soak.
  */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { CLOCK } from './clock.ts';
-import { groupBy } from './group-by.ts';
 import type { CheckProgress } from './options.ts';
 import { CheckSetupError, type ServiceResult } from './result.ts';
 import type { Settings } from './rig/setup.ts';

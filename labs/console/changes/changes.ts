@@ -6,6 +6,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { Admin } from '@mqlab/core/client/admin/admin.ts';
+import { messageOf } from '@mqlab/core/support/errors.ts';
 import { ChangeError, type ChangeInput, type Planned, planOf, type Sender } from './plans.ts';
 
 /** The preview of a change. */
@@ -67,7 +68,7 @@ export class Changes {
     try {
       result = (await planned.run()) ?? '';
     } catch (cause) {
-      error = cause instanceof Error ? cause.message : String(cause);
+      error = messageOf(cause);
     }
     const said = result === '' ? planned.said : `${planned.said}: ${result}`;
     const note: ChangeNote = { at: this.#now(), said, error };

@@ -5,7 +5,7 @@
 import { timeOf } from '@mqlab/core/cli/values/datetime.ts';
 import type { Admin, ConfigChange } from '@mqlab/core/client/admin/admin.ts';
 import { planReset, type ResetTarget, resetGroup } from '@mqlab/core/client/admin/group-reset.ts';
-import { nearestName } from '@mqlab/core/config/config-definition.ts';
+import { nearestName } from '@mqlab/core/support/spelling.ts';
 import { count, mapOf, object, schemaProblems, string, type TypeOf, variant } from '@mqlab/reports/schema.ts';
 import * as v from 'valibot';
 

@@ -5,6 +5,7 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { addressText } from '@mqlab/core/ports/address.ts';
+import { messageOf } from '@mqlab/core/support/errors.ts';
 import type { PageFile } from '../page-files.ts';
 import { admit, SAFE_HEADERS } from './guard.ts';
 
@@ -42,7 +43,7 @@ export async function serve(options: ServerOptions): Promise<ConsoleServer> {
     answer(request, options).then(
       (found) => send(request, response, found),
       (error: unknown) => {
-        const text = error instanceof Error ? error.message : String(error);
+        const text = messageOf(error);
         send(request, response, { status: options.statusOf(error), body: { error: text } });
       },
     );

@@ -3,20 +3,15 @@
  * the application sent twice is, and the evidence names both sends.
  */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { partitionName } from '../history/history.ts';
 import { oneCheck } from './check.ts';
-import type { Place } from './finding.ts';
 import { placeText } from './index-history.ts';
 
 export const duplicate = oneCheck('DUPLICATE', (index, findings) => {
   for (const [value, places] of index.placesOf) {
     if (places.length < 2) continue;
-    const byTopic = new Map<string, Place[]>();
-    for (const place of places) {
-      const known = byTopic.get(place.topic);
-      if (known === undefined) byTopic.set(place.topic, [place]);
-      else known.push(place);
-    }
+    const byTopic = groupBy(places, ({ topic }) => topic);
     for (const group of byTopic.values()) {
       if (group.length < 2) continue;
       const seen = group.map((place) => {

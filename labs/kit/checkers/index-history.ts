@@ -4,6 +4,8 @@
  * Invariant: the values at an offset are those that were observed, by an acknowledged send or by a read. A send with an
  * unknown outcome counts only if a read returned it. Building the index is linear, except for sorting offsets.
  */
+
+import { firstPassing } from '@mqlab/core/support/lists.ts';
 import type { History, Operation, OperationData, Outcome, SeenRecord } from '../history/history.ts';
 import { partitionName } from '../history/history.ts';
 import type { Place } from './finding.ts';
@@ -244,14 +246,7 @@ function buildIndex(history: History): HistoryIndex {
 
 /** How many of the sorted numbers are below `limit`. */
 export function countBelow(sorted: readonly number[], limit: number): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! < limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstPassing(sorted, (each) => each >= limit);
 }
 
 /** False if the send failed, or if its transaction aborted or may still abort. */

@@ -10,6 +10,7 @@ import type { Admin, GroupDescription, GroupListing } from '@mqlab/core/client/a
 import type { GroupType } from '@mqlab/core/client/admin/groups.ts';
 import { advanceOf, partitionsOf, totalOf } from '@mqlab/core/client/admin/lag.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
+import { messageOf } from '@mqlab/core/support/errors.ts';
 import { Backlogs } from './backlogs.ts';
 import { ClusterReader } from './cluster-reader.ts';
 import { EMPTY_FACTS, type Facts, type OpenTransaction, offsetsIn } from './facts.ts';
@@ -276,8 +277,4 @@ function noteEnd(history: History, name: string, end: number | null | undefined,
 function undescribed({ groupId, type, state, protocolType }: GroupListing): GroupDescription {
   const unknown = { assignor: '', coordinator: -1, members: [], epoch: null, targetEpoch: null };
   return { groupId, type: type as GroupType, state, protocolType, ...unknown };
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

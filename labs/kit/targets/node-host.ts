@@ -15,6 +15,7 @@ import { brokerReady } from '@mqlab/core/cli/broker-ready.ts';
 import { realEnvironment } from '@mqlab/core/ports/real/environment.ts';
 import { fullWhile } from '@mqlab/core/ports/real/full-disk.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
+import { messageOf } from '@mqlab/core/support/errors.ts';
 import type { HostAnswer, HostOrder } from './host-lines.ts';
 import { Life, portsOf } from './life-ports.ts';
 
@@ -33,10 +34,6 @@ function log(message: string): void {
   process.stderr.write(`${new Date().toISOString()} ${message}\n`);
 }
 
-function problemOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
 async function start(properties: Readonly<Record<string, string>>, fullDiskFile: string | null): Promise<void> {
   const parsed = BrokerConfig.parseStrictly(new Map(Object.entries(properties)), realEnvironment());
   if (!parsed.ok) throw new Error(parsed.errors.join('; '));
@@ -49,7 +46,7 @@ async function start(properties: Readonly<Record<string, string>>, fullDiskFile:
     config: parsed.config,
     onLog: log,
     onFatal: (error) => {
-      log(`Fatal error: ${problemOf(error)}`);
+      log(`Fatal error: ${messageOf(error)}`);
       void started.shutdown().finally(() => process.exit(1));
     },
   });
@@ -97,7 +94,7 @@ createInterface({ input: process.stdin })
     obey(order).then(
       () => answer({ done: order.number }),
       (error: unknown) => {
-        log(problemOf(error));
+        log(messageOf(error));
         process.exit(1);
       },
     );

@@ -2,6 +2,9 @@
  * Polyfills for language features newer than Node 20, installed only in the package's own processes. The client and the
  * test API run in users' processes and do not need them.
  */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
+
 type AnySet = ReadonlySet<unknown>;
 /** What the methods of a set accept, such as a map. */
 interface SetLike {
@@ -21,18 +24,6 @@ function withResolvers<T>(this: PromiseConstructor): PromiseWithResolvers<T> {
     [resolve, reject] = both;
   });
   return { promise, resolve, reject };
-}
-
-function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T, at: number) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  let at = 0;
-  for (const item of items) {
-    const key = keyOf(item, at++);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 const SET_METHODS: Readonly<Record<string, (a: AnySet, b: SetLike) => unknown>> = {

@@ -2,6 +2,7 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { openWorkspace, STATE, type StoredGrade } from './workspace.ts';
 
 export type LastGrade = StoredGrade & { readonly directory: string };
@@ -17,13 +18,4 @@ export function lastGrades(parent: string): ReadonlyMap<string, LastGrade> {
     if (grade.at > (grades.get(exercise.name)?.at ?? '')) grades.set(exercise.name, { ...grade, directory });
   }
   return grades;
-}
-
-/** Most entries are not exercises, and one that is unreadable or damaged must not hide the others. */
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

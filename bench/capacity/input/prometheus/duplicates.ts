@@ -6,6 +6,7 @@
  * and they have the same process start time. Without a start time, they need the same `instance` or `pod`.
  */
 
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import type { Labels, Sample } from '../../../common/prometheus/query.ts';
 import { namedLike, type Reader } from '../../../common/prometheus/reader.ts';
 import type { Meter } from './meters.ts';
@@ -110,7 +111,7 @@ export async function findTargets(reader: Reader, bytesIn: Meter, windowSeconds:
         if (original[name] !== labels[name]) replicaLabels.add(name);
   }
   for (const { labels } of distinct) aliases.delete(labels.instance ?? '');
-  const pattern = [...aliases].map((each) => each.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|');
+  const pattern = [...aliases].map(escapeRegExp).join('|');
   return {
     distinct: distinct.map(({ labels }) => labels),
     replicaLabels: [...replicaLabels],

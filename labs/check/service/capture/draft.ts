@@ -1,5 +1,6 @@
 /** Turns a published message into the options that would send exactly that message again. */
-import { attempt } from '../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { escapedBytes, UNESCAPE } from '../codecs/escaped-bytes.ts';
 import { isText } from '../codecs/schemaless.ts';
 import { formatNote, keyIn } from '../codecs/suggest.ts';

@@ -1,5 +1,6 @@
 /** Finds the values in the text of a message, with their places. The text is never reformatted, so `10.0` stays a float. */
-import { attempt } from '../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { literalsIn } from '../text/literals.ts';
 
 export interface Field {

@@ -4,9 +4,10 @@
  * Invariant: values that differ in the producer's message also differ in mqlab's. A service that confuses two ids would
  * otherwise pass.
  */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { idScore } from '../codecs/id-field.ts';
 import { UUID } from '../codecs/json.ts';
-import { groupBy } from '../group-by.ts';
 import { fixedFormatOf } from '../id-formats.ts';
 import { partsOf, type Secret, secretsInMessage } from '../secrets/in-message.ts';
 import { isBookkeeping } from '../stores/names.ts';

@@ -1,7 +1,7 @@
 /** Takes a message out of a framework's envelope, if `--task` would put it into an equal one. */
 import { isDeepStrictEqual } from 'node:util';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { parse } from 'lossless-json';
-import { attempt } from '../attempt.ts';
 import { jsonText } from '../codecs/json.ts';
 import type { Envelope } from '../frameworks/framework.ts';
 import { FRAMEWORKS, frameworkNamed, transportOf } from '../frameworks/list.ts';

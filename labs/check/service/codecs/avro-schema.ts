@@ -6,7 +6,7 @@ import { compileAvro } from '@mqlab/core/registry/avro/compile.ts';
 import { inlineAvro, namedTypes } from '@mqlab/core/registry/avro/inline.ts';
 import { STEPS_MAX } from '@mqlab/core/registry/limits.ts';
 import { WorkBudget } from '@mqlab/core/registry/work-budget.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { decodeAvro } from './avro-decode.ts';
 import { encodeAvro } from './avro-encode.ts';
 import { sampleAvro } from './avro-sample.ts';

@@ -1,6 +1,6 @@
 /** Turns the key or value of any record into text in which ids can be found. */
 import type { Registry } from '@mqlab/core/registry/registry.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { Cursor } from '../protocols/cursor.ts';
 import { jsonText } from './json.ts';
 import { loadSchema } from './load-schema.ts';

@@ -3,8 +3,8 @@
 import { type Dirent, readdirSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { ancestorsOf } from '../ancestors.ts';
-import { attempt } from '../attempt.ts';
 
 const ENTRIES_MAX = 20_000;
 /** Dependencies, and the output of builds. */

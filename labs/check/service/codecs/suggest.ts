@@ -1,6 +1,6 @@
 /** Derives the templates of a check from sampled records. */
 import type { ConsumerRecord } from '@mqlab/core/client/consumer/fetched-partition.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { fixedFormatOf } from '../id-formats.ts';
 import { MASK } from '../protocols/masking.ts';
 import { idScore, likeliest } from './id-field.ts';

@@ -4,8 +4,8 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
 import { checkValues, FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
 import { type OpenFile, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { decodeLossily, EncodingError } from '@mqlab/core/support/text-encoding.ts';
-import { literal } from '../text/words.ts';
 import { decodeConfig, namesIn, readHeadIfAny, readTextIfAny, uninspected, withLineFeeds } from './text-file.ts';
 import { entriesOf } from './zip.ts';
 
@@ -99,7 +99,7 @@ export function fileAt(path: string, cwd: string): ConfigFile[] {
 /** Java's `lib/*`, and a shell pattern such as `target/*.jar`. */
 function expand(path: string): string[] {
   if (!basename(path).includes('*')) return [path];
-  const pattern = new RegExp(`^${basename(path).split('*').map(literal).join('.*')}$`);
+  const pattern = new RegExp(`^${basename(path).split('*').map(escapeRegExp).join('.*')}$`);
   const names = namesIn(dirname(path)).filter((name) => pattern.test(name) && /\.[jw]ar$/i.test(name));
   return names.map((name) => join(dirname(path), name));
 }

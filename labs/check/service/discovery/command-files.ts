@@ -7,8 +7,8 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { MIB } from '@mqlab/core/ports/real/file-limits.ts';
 import { type OpenFile, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { FileDecoder } from '@mqlab/core/support/text-encoding.ts';
-import { attempt } from '../attempt.ts';
 import { readTextIfAny, UnsearchedFileError } from './text-file.ts';
 
 export interface CommandFile {

@@ -4,10 +4,10 @@
  * Invariant: an error names the file, the line and the cause, and quotes nothing from the file, which has passwords.
  */
 
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { wrapped } from '@mqlab/core/support/wrap.ts';
 import { parse } from 'lossless-json';
 import { Document, type ErrorCode, isMap, isScalar, parseDocument, Scalar, visit, type YAMLMap } from 'yaml';
-import { attempt } from '../attempt.ts';
 import { bare } from '../codecs/json.ts';
 import { CheckSetupError } from '../result.ts';
 import { readNamedText } from './text-file.ts';

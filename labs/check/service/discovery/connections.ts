@@ -6,7 +6,7 @@ import { type Socket, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { SERVERS } from '../stores/list.ts';
 
 const STATE = { established: '01', connecting: '02', listening: '0A' } as const;

@@ -1,7 +1,7 @@
 /** Follows a command through the scripts that start its programs, to the directories in which those may run. */
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { readHeadIfAny, readSearchedHead } from './text-file.ts';
 import { scriptsOf } from './variables.ts';
 

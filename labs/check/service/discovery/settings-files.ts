@@ -1,7 +1,8 @@
 /** Parses the formats in which services keep their settings: `.env`, Java properties, and YAML as properties. */
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { parseJavaProperties } from '@mqlab/core/support/java-properties.ts';
 import { parseAllDocuments } from 'yaml';
-import { attempt } from '../attempt.ts';
 
 export type Properties = Map<string, string>;
 

@@ -2,6 +2,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { type FileKind, FileLimitError } from '@mqlab/core/ports/real/file-limits.ts';
 import { type Decode, readUserText, withUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import {
   decodeLatin1,
   decodeLossily,
@@ -10,7 +11,6 @@ import {
   FileDecoder,
   markedEncoding,
 } from '@mqlab/core/support/text-encoding.ts';
-import { attempt } from '../attempt.ts';
 import { CheckSetupError } from '../result.ts';
 
 const HEAD_BYTES = 1024 * 1024;

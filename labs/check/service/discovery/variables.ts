@@ -1,6 +1,6 @@
 /** The words of a service's command, and the variables that it gets from the command, the environment and `.env`. */
 import { resolve } from 'node:path';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import type { Setting } from './application.ts';
 import { parseDotenv } from './settings-files.ts';
 import { readSearchedHead, readTextIfAny } from './text-file.ts';

@@ -1,7 +1,7 @@
 /** Fast errors use up a retry budget that an outage does not, because a connection pool waits through an outage. */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { isToBroker } from '../broker-terms.ts';
-import { groupBy } from '../group-by.ts';
 import { eventsOf, type History } from '../judge/history.ts';
 import type { Cause } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';

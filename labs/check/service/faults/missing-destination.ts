@@ -2,7 +2,8 @@
  * A variant of `lasting-error`: a table, index, alias or bucket is missing for a while. Many services take that error
  * for a bad message, although they retry every other. Only the proxy says so, and the store keeps its data.
  */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { Cause, RequestName } from '../phrases/parts.ts';
 import { sentence } from '../phrases/sentence.ts';
 import type { Call } from '../rig/conversation.ts';

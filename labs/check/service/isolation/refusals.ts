@@ -6,7 +6,7 @@ import { readSync } from 'node:fs';
 import { SocketAddress } from 'node:net';
 import type { Address } from '@mqlab/core/ports/network.ts';
 import { loadKoffi } from '@mqlab/core/ports/real/posix.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 
 const ADDRESSES_MAX = 10_000;
 const READ_INTERVAL_MS = 100;

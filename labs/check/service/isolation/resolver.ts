@@ -6,8 +6,8 @@ import { createSocket } from 'node:dgram';
 import { getServers } from 'node:dns';
 import { once } from 'node:events';
 import { isIP } from 'node:net';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import packet from 'dns-packet';
-import { attempt } from '../attempt.ts';
 import { readHeadIfAny } from '../discovery/text-file.ts';
 
 const DNS_PORT = 53;

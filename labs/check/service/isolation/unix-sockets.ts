@@ -9,7 +9,7 @@ import { accessSync, constants, realpathSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { procText } from '../discovery/connections.ts';
 
 /** A row of /proc/net/unix for a listener with a path. An abstract socket belongs to its network namespace. */

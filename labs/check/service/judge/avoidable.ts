@@ -7,7 +7,8 @@
  *   idempotent service gets no other warning.
  * - A rebalance explains a redelivery. Most clients finish their current records after they have lost a partition.
  */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { readingsIn } from './deviations.ts';
 import { type Disturbances, disturbancesIn, hasFailed } from './disturbances.ts';
 import { isAnonymous, stepOf } from './failed-calls.ts';

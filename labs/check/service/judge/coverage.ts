@@ -1,7 +1,7 @@
 /** What a search has covered, whether that is enough for a pass, and what each effect was seen to guarantee. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { EffectResult, TriedFault } from '../result.ts';
 import type { Deviation } from './evidence.ts';
 import type { EffectReading } from './history.ts';

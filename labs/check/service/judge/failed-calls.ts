@@ -1,6 +1,7 @@
 /** Reads from a history which calls failed, and whose they were. */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { titleOf } from '../broker-terms.ts';
-import { groupBy } from '../group-by.ts';
 import { type Event, eventsOf, type History, type RequestEvent } from './history.ts';
 
 export type CallEvent = Event & { readonly type: 'request' | 'published' };

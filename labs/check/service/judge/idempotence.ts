@@ -1,8 +1,8 @@
 /** Reads from a history which effects would happen twice if a message were processed again. */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { destinationIn } from '../broker-terms.ts';
-import { groupBy } from '../group-by.ts';
-import { literal } from '../text/words.ts';
 import { rowOf, withoutColumns } from './columns.ts';
 import { isAnonymous } from './failed-calls.ts';
 import { type EffectReading, eventsOf, finalReadOf, type History, type RequestEvent, scenarioOf } from './history.ts';
@@ -95,7 +95,7 @@ function duplicatedIn(history: History): string[] {
 function callsOf(effect: string, history: History): (History[number] & RequestEvent)[] {
   if (!isHttp(effect)) return [];
   const [, to = STUB.to, route] = ROUTE.exec(effect) ?? [];
-  const segments = route?.split('/').map((each) => (/[*{?]/.test(each) ? '[^/]*' : literal(each)));
+  const segments = route?.split('/').map((each) => (/[*{?]/.test(each) ? '[^/]*' : escapeRegExp(each)));
   const pattern = segments === undefined ? ROUTE : new RegExp(`^${segments.join('/')}$`);
   return eventsOf(history, 'request').filter((each) => each.to === to && pattern.test(each.label));
 }
@@ -114,7 +114,7 @@ function hasStableKey(calls: readonly RequestEvent[], perMessage: number): boole
 
 function isIdempotentWrite({ kind }: EffectReading, row: string, history: History): boolean {
   if (kind !== 'keyed') return kind === 'value';
-  const target = new RegExp(`\\b(INTO|UPDATE) \\W?${literal(row)}\\b`, 'i');
+  const target = new RegExp(`\\b(INTO|UPDATE) \\W?${escapeRegExp(row)}\\b`, 'i');
   const writes = eventsOf(history, 'request').filter(({ label }) => target.test(label));
   return writes.length > 0 && writes.every(({ label }) => IGNORES_COPY.test(label));
 }

@@ -3,7 +3,8 @@
  *
  * Invariant: a correction claims no more than the history shows. If no cause fits, it is `unknown`.
  */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { isErrorLine } from '../text/log-line.ts';
 import { blockerOf } from './blocker.ts';
 import type { Case, Cause } from './causes.ts';

@@ -1,5 +1,6 @@
 /** Reads from a history what the service already does, so that a fix does not ask for it. */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { isAnonymous, isCall, isRejected, stepOf } from './failed-calls.ts';
 import { eventsOf, type History, scenarioOf } from './history.ts';
 

@@ -1,5 +1,6 @@
 /** Groups the findings of a history by kind, and decides what each group amounts to. */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { ViolationKind, Warning } from '../result.ts';
 import { MISSING } from '../stores/effect.ts';
 import { wordsOf } from '../text/words.ts';

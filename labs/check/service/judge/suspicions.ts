@@ -2,7 +2,8 @@
  * The rules that are watched in every run. A broken rule is only a suspicion: the service may keep its messages or its
  * position elsewhere. The search injects the fault that would turn it into damage, and only the damage is a violation.
  */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { type CallEvent, destinationOf, isAnonymous, isCall, shapeOf } from './failed-calls.ts';
 import { type Event, eventsOf, finalReadOf, type History } from './history.ts';
 

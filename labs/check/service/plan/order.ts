@@ -4,9 +4,10 @@
  * A kind finds most of its bugs at a few points. Those picks come first, and the kinds are sorted by the bugs that they
  * find per second. `npm run corpus -- --only bugs` prints that yield.
  */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { definitionOf } from '../faults/list.ts';
 import type { Phase } from '../faults/plugin.ts';
-import { groupBy } from '../group-by.ts';
 import type { Fault } from './fault.ts';
 
 export interface Listed {

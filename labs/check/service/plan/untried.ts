@@ -1,5 +1,6 @@
 /** Says why scenarios were not tried. Invariant: every selected kind was tried, or is named here with a reason. */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { type Fault, faultName } from './fault.ts';
 import type { Attempted, CheckPlan } from './plan.ts';
 

@@ -1,7 +1,7 @@
 /** What HTTP/1.1 and HTTP/2 have in common: the meaning of a request, and the text of a body. */
 import { isUtf8 } from 'node:buffer';
 import { brotliDecompressSync, inflateRawSync, unzipSync, zstdDecompressSync } from 'node:zlib';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { percentDecoded, readingsOf, utf8OrLatin1 } from './http-readings.ts';
 import { FRAME_BYTES_MAX, type Request, type Role } from './protocol.ts';
 import type { Description } from './sql.ts';

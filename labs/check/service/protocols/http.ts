@@ -5,7 +5,7 @@
  * therefore responds to `Expect: 100-continue` itself.
  */
 
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { type ApiError, type HttpApi, type HttpResponse, httpRequestOf, type Operation } from './http-api.ts';
 import { gatewayError, HTTP_ERRORS } from './http-errors.ts';
 import {

@@ -1,5 +1,5 @@
 /** Removes passwords and tokens from log lines, commands and statements before they are shown. */
-import { literal } from '../text/words.ts';
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 
 export const MASK = '***';
 const SECRET =
@@ -73,7 +73,7 @@ export function passwordAfter(program: RegExp, flag: RegExp): RegExp {
 
 /** The password `postgres` is not masked in `postgresql` or `postgres://`, where the mask would give it away. */
 export function wordPattern(word: string): string {
-  return /^[a-z]+$/i.test(word) ? `(?<![a-zA-Z])${word}(?![a-zA-Z]|://)` : literal(word);
+  return /^[a-z]+$/i.test(word) ? `(?<![a-zA-Z])${word}(?![a-zA-Z]|://)` : escapeRegExp(word);
 }
 
 /** Whether a column, field or variable of this name holds a secret. */

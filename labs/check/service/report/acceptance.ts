@@ -1,7 +1,8 @@
 /** What a result says about `accept`, and about the next step after a failure. */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { RANDOM } from '../faults/random/plan.ts';
-import { groupBy } from '../group-by.ts';
 import { hasEffects } from '../judge/accepted.ts';
 import { withoutColumns } from '../judge/columns.ts';
 import type { AcceptEntry } from '../options.ts';

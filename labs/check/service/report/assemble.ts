@@ -1,12 +1,12 @@
 /** Builds the result from a finished search. It is masked as a whole. */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { isToBroker } from '../broker-terms.ts';
 import { retiresGracefully } from '../faults/instances.ts';
 import { limitsOf, reachOf } from '../faults/limits.ts';
 import { definitionOf, kindsOn, pluginOf } from '../faults/list.ts';
 import type { Profile } from '../faults/profile.ts';
-import { groupBy } from '../group-by.ts';
 import { covers, hasEffects, isAccepted, namesEffect, type Subject } from '../judge/accepted.ts';
 import { brokenBy, coverageOf, guaranteesOf } from '../judge/coverage.ts';
 import { bySeverity, type Finding } from '../judge/verdict.ts';

@@ -1,12 +1,12 @@
 /** Words the likely cause of a violation and its fix. */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { causeIn } from '../brokers/list.ts';
 import { repeatedByFixOf } from '../brokers/repeats.ts';
 import { ATOMIC } from '../brokers/rules.ts';
 import { ATOMIC as ATOMIC_ZH } from '../brokers/rules.zh.ts';
-import { groupBy } from '../group-by.ts';
 import { avoidableCauseOf } from '../judge/avoidable.ts';
 import { type Cause, type EffectCause, isTopic } from '../judge/cause.ts';
 import { withoutColumns } from '../judge/columns.ts';

@@ -1,6 +1,7 @@
 /** Faults in plain words: a kind by its title, and a point by its request. */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { definitionOf } from '../faults/list.ts';
-import { groupBy } from '../group-by.ts';
 import { channelOf } from '../plan/fault.ts';
 import type { ServiceResult } from '../result.ts';
 import { counted } from '../text/words.ts';

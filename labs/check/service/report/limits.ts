@@ -1,6 +1,7 @@
 /** Words the table of `../faults/limits.ts`, for the terminal, the reports, the warnings and the gaps. */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { groupBy } from '../group-by.ts';
 import type { ServiceLimit, ServiceResult, Warning } from '../result.ts';
 import { type Block, section } from './blocks.ts';
 import { LIMIT_WORDS } from './limit-words.ts';

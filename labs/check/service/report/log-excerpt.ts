@@ -1,5 +1,6 @@
 /** Chooses the lines of a service's output that explain a violation. */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { EXCEPTION } from '../text/first-error.ts';
 import { gistOf, isCrashLine, isErrorLine } from '../text/log-line.ts';
 

@@ -1,8 +1,8 @@
 /** Words what makes each effect safe to repeat. To add a kind of effect, add a row here and a rule to `kindOf`. */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { groupBy } from '../group-by.ts';
 import { type History, scenarioOf } from '../judge/history.ts';
 import { type EffectKind, type Exposed, hasSeveralCalls, kindOf } from '../judge/idempotence.ts';
 import { isMail } from '../judge/mail.ts';

@@ -1,5 +1,6 @@
 /** Words one step of a story. */
 
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { BROKERS, brokerNamed } from '../brokers/list.ts';
 import { SENTENCES } from '../faults/list.ts';
 import { isAnonymous } from '../judge/failed-calls.ts';
@@ -8,7 +9,6 @@ import type { Phrase } from '../phrases/parts.ts';
 import { phraseOf } from '../phrases/phrases.ts';
 import type { StoryLine } from '../result.ts';
 import { castOf } from '../rig/broker-facts.ts';
-import { literal } from '../text/words.ts';
 import { CALLER, type Voice } from './voice.ts';
 
 interface LateResponse
@@ -46,7 +46,7 @@ export function mentions(text: string, id: string): boolean {
 }
 
 function patternOf(id: string): RegExp {
-  return new RegExp(`(?<![\\da-z])${literal(id)}(?![\\da-z])`, 'gi');
+  return new RegExp(`(?<![\\da-z])${escapeRegExp(id)}(?![\\da-z])`, 'gi');
 }
 
 export function lineOf({ event, ids, hasEnded, hasGroups, broker }: Step, voice: Voice): Line {

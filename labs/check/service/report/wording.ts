@@ -1,9 +1,9 @@
 /** The sentences that the terminal, the reports and the JUnit file share. */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { definitionOf } from '../faults/list.ts';
-import { groupBy } from '../group-by.ts';
 import { isColumnOf, rowOf, withoutColumns } from '../judge/columns.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { isFaultless as onlyLoads } from '../plan/fault.ts';

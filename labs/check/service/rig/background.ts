@@ -3,8 +3,9 @@
  *
  * Invariant: only a write without an id can be background. One that also follows the messages is not set aside.
  */
+
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import type { Request } from '../protocols/protocol.ts';
-import { literal } from '../text/words.ts';
 
 export const BACKGROUND = 'background traffic, which the service also sends without any message';
 
@@ -111,7 +112,7 @@ export class Background {
 
   /** Whether the work for messages also writes a table, or one of its columns. That work ended before `sinceMs`. */
   isShared(table: string, column: string | undefined, sinceMs: number): boolean {
-    const named = new RegExp(column ? `\\b${literal(column)}\\b` : '', 'i');
+    const named = new RegExp(column ? `\\b${escapeRegExp(column)}\\b` : '', 'i');
     return this.#writesTo(table).some(
       ([shape, { count, atMs }]) => atMs < sinceMs && count >= ROUTINE_WRITES_MIN && named.test(shape),
     );

@@ -15,7 +15,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import type { Clock } from '../clock.ts';
 import { brokerGreetedBy } from '../discovery/brokers/greeting.ts';
 import { type Listener, NETWORK, type Network, type Socket } from '../network.ts';

@@ -8,7 +8,7 @@
  */
 import type { Socket } from 'node:net';
 import { addressText } from '@mqlab/core/ports/address.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { isLoopbackHost } from '../discovery/addresses.ts';
 import { allowedIn } from '../isolation/allowed.ts';
 import { isIsolated } from '../isolation/availability.ts';

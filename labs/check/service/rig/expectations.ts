@@ -1,7 +1,8 @@
 /** Applies `--expect` and `--ignore` to the effects. */
+
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import type { Guarantee, ServiceCheck } from '../options.ts';
 import { CheckSetupError, type UnjudgedWrite } from '../result.ts';
-import { literal } from '../text/words.ts';
 import type { EffectSource } from './effect-source.ts';
 
 export const GUARANTEES: readonly Guarantee[] = ['exactly-once', 'at-least-once', 'at-most-once'];
@@ -14,7 +15,7 @@ type Expectations = ReadonlyMap<string, Guarantee>;
  * `*` matches any text, and `\*` only the asterisk in the name of a group of keys.
  */
 export function names(pattern: string, name: string): boolean {
-  const parts = pattern.split('\\*').map((part) => literal(part).replaceAll('\\*', '.*'));
+  const parts = pattern.split('\\*').map((part) => escapeRegExp(part).replaceAll('\\*', '.*'));
   return new RegExp(`^((topic|queue|exchange) )?${parts.join('\\*')}([.[].*| \\(.*)?$`, 'i').test(name);
 }
 

@@ -5,6 +5,7 @@
 import { createServer as createHttp1, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createHttp2, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import { brotliDecompressSync, inflateRawSync, unzipSync, zstdDecompressSync } from 'node:zlib';
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import { NETWORK, type Network, type Socket } from '../network.ts';
 import type { StubOptions } from '../options.ts';
@@ -12,7 +13,6 @@ import { searchable, textInCharset } from '../protocols/http-message.ts';
 import { readingsOf } from '../protocols/http-readings.ts';
 import { CollectedEffects, type EffectSource } from './effect-source.ts';
 import { effectTextOf } from './http-effect.ts';
-import { literal } from './id-pattern.ts';
 import type { Message, Messages } from './messages.ts';
 import { fieldsOf, fill } from './templates.ts';
 
@@ -135,7 +135,7 @@ export async function httpEffects(messages: Messages, parts: StubParts = {}): Pr
 /** `POST /users/{user}/charges`. Without a method it matches any, and `*` matches any rest. */
 function routePattern(route: string): RegExp {
   const [, method = '[A-Z]+', path] = /^(?:([A-Za-z]+) +)?(.*)$/s.exec(route.trim())!;
-  const pattern = literal(path!)
+  const pattern = escapeRegExp(path!)
     .replace(/\\\{([A-Za-z_]\w*)\\\}/g, '(?<$1>[^/]+)')
     .replaceAll('\\*', '.*');
   return new RegExp(`^${method.toUpperCase()} ${pattern}/?$`);

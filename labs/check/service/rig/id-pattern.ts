@@ -1,9 +1,7 @@
 /** Finds ids in text. The cost depends on the number of forms that the ids have, not on the number of ids. */
 
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { fixedFormatOf, otherSpellingOf } from '../id-formats.ts';
-import { literal } from '../text/words.ts';
-
-export { literal };
 
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const UUID_CHARACTERS = 36;
@@ -20,7 +18,7 @@ export class IdPattern {
 
   /** `INV-1` does not occur in `INV-12`. */
   static occurs(id: string, text: string): boolean {
-    const pattern = `${/^\d/.test(id) ? '(?<!\\d)' : ''}${literal(id)}${/\d$/.test(id) ? '(?!\\d)' : ''}`;
+    const pattern = `${/^\d/.test(id) ? '(?<!\\d)' : ''}${escapeRegExp(id)}${/\d$/.test(id) ? '(?!\\d)' : ''}`;
     return text.includes(id) && new RegExp(pattern).test(text);
   }
 
@@ -32,7 +30,7 @@ export class IdPattern {
       this.#ids.set(otherSpellingOf(id) ?? id, id);
       this.#fixedLengths.add(id.length);
       this.#addForm(`[0-9${format === 'ulid' ? 'a-zA-Z' : 'a-fA-F'}]{${id.length},}`, id.length);
-    } else if (!UUID.test(id)) this.#addForm(literal(id).replace(/\d+/g, String.raw`\d+`), id.length);
+    } else if (!UUID.test(id)) this.#addForm(escapeRegExp(id).replace(/\d+/g, String.raw`\d+`), id.length);
   }
 
   /** Each id once, in the order of the text. */

@@ -4,7 +4,8 @@
  *
  * Invariant: a database that mqlab cannot see counts as existing.
  */
-import { attempt } from '../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { isDatabaseName } from '../discovery/addresses.ts';
 import type { Setting } from '../discovery/application.ts';
 import { ENVIRONMENT } from '../discovery/variables.ts';

@@ -2,7 +2,8 @@
  * What people call a stub: the variable that has its address. The engine, JSON, JUnit, histories and replay tokens keep
  * its fixed names, which do not depend on the options.
  */
-import { literal } from '../text/words.ts';
+
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { uses } from './environment.ts';
 import { HTTP_CHANNEL } from './launcher.ts';
 import type { Service } from './setup.ts';
@@ -37,7 +38,7 @@ export function fixedName(given: string, names: StubNames = {}): string {
 
 /** Renames the stubs in one of mqlab's sentences. Quotations, paths, flags, destinations and longer names stay. */
 export function withStubNames(sentence: string, names: StubNames = {}): string {
-  const words = Object.keys(names).map(literal).join('|');
+  const words = Object.keys(names).map(escapeRegExp).join('|');
   if (words === '') return sentence;
   // Among several services, a fault's title has `(SERVICE/STUB)`.
   const word = String.raw`(?<![\w{.:-]|(?<!\([\w-]+)/|(?:topic|queue|exchange) )(${words})(?![\w}/-]|[.:]\S)`;

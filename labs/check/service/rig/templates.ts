@@ -1,6 +1,7 @@
 /** Fills the placeholders of messages and of stub responses. */
+
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { parse, stringify } from 'lossless-json';
-import { literal } from './id-pattern.ts';
 
 /** A string with the colon that makes it a name, a bracket, or any other value. */
 const JSON_TOKEN = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|[{}[\]]|[^\s"{}[\],]+/g;
@@ -39,7 +40,7 @@ export function fieldsOf(json: string): Record<string, string> {
  * by that one. Nothing else changes, so that large numbers and the order of the fields stay as they are.
  */
 export function withId(json: string, field: string, own: string, id: string): string {
-  const repeat = new RegExp(String.raw`(?<![\p{L}\d])${literal(own)}(?![\p{L}\d])`, 'gu');
+  const repeat = new RegExp(String.raw`(?<![\p{L}\d])${escapeRegExp(own)}(?![\p{L}\d])`, 'gu');
   let [depth, name] = [0, ''];
   return json.replace(JSON_TOKEN, (token, string: string | undefined, colon: string | undefined) => {
     const text: string = string === undefined ? token : JSON.parse(string);

@@ -4,10 +4,10 @@
  */
 
 import { addressText } from '@mqlab/core/ports/address.ts';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { portOf } from '../discovery/connections.ts';
 import type { Search } from '../faults/profile.ts';
-import { groupBy } from '../group-by.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import { addressIn, hardCodedHint, isAccepted, mayBypass, NOT_DATABASES, proxyAdvice } from '../rig/off-limits.ts';
 import type { Rig } from '../rig/rig.ts';

@@ -4,8 +4,9 @@
  * Two rows, requests or records are identical if they differ only in what each write generates: a key that no other has,
  * or the current time. A debit and a credit differ in more. So do two tickets for a quantity of 2.
  */
-import { attempt } from '../attempt.ts';
-import { groupBy } from '../group-by.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { isColumnOf } from '../judge/columns.ts';
 import { isSameTable } from '../rig/background.ts';
 import { type EffectSource, nameOf } from '../rig/effect-source.ts';

@@ -5,9 +5,9 @@
  * Invariant: something that changed but is not judged is listed in `rig.accounts`.
  */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
-import { groupBy } from '../group-by.ts';
 import { CheckSetupError } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
 import { type EffectSource, nameOf } from '../rig/effect-source.ts';

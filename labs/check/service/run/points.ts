@@ -3,9 +3,10 @@
  *
  * Invariant: a point is a request that the next batch is expected to make too. A retry or a redelivery gives none.
  */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { isWork, type ObservedPoint, type Written } from '../faults/profile.ts';
 import { isPositional, mayWrite } from '../faults/writes.ts';
-import { groupBy } from '../group-by.ts';
 import { eventsOf, type History } from '../judge/history.ts';
 import { type Call, COMMIT_APIS } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';

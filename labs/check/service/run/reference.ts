@@ -4,8 +4,8 @@
  * Invariant: a burst is learned from only if it agrees with the reference, or if a note says why there is no reference.
  */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
-import { groupBy } from '../group-by.ts';
 import type { Message } from '../rig/messages.ts';
 import { changedBetween } from '../stores/state.ts';
 import { TIMER_MS } from '../timing.ts';

@@ -5,8 +5,9 @@
  * ordinal `DB#1 commit 1` counts only the requests with the same role. A poll that commits, or that returns an id, can
  * still shift it.
  */
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { isPositional, writesOrCommits } from '../faults/writes.ts';
-import { groupBy } from '../group-by.ts';
 import type { Call } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';
 

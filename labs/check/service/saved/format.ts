@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto';
 import { excessOfJson, MIB } from '@mqlab/core/ports/real/file-limits.ts';
 import { canonicalJson } from '@mqlab/core/registry/json-values.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { CheckSetupError } from '../result.ts';
 import { flawOfContent } from './consistency.ts';
 import { FAMILY, type SavedHistory, type SavedRun, SCHEMA } from './saved-history.ts';

@@ -5,9 +5,9 @@
  * did not stop early.
  */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { groupBy } from '../group-by.ts';
 import { brokenBy, guaranteesOf } from '../judge/coverage.ts';
 import { concluded, effectFindingsIn, isAlike, readingsIn } from '../judge/deviations.ts';
 import { acceptedIn, Evidence, isOfCopies } from '../judge/evidence.ts';

@@ -1,5 +1,6 @@
 /** Counts the avoidable duplicates of a search, and keeps one example of each cause. */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { type Avoidable, type AvoidableCause, avoidableIn } from '../judge/avoidable.ts';
 import { finalReadOf, type History } from '../judge/history.ts';
 import type { Fault } from '../plan/fault.ts';

@@ -8,10 +8,10 @@
  * - Jobs share the plan and what it knows, and nothing that they judge.
  */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { destinationIn, titleOf } from '../broker-terms.ts';
 import { definitionOf } from '../faults/list.ts';
 import type { Profile, Search } from '../faults/profile.ts';
-import { groupBy } from '../group-by.ts';
 import { coverageOf, leftOutDoses } from '../judge/coverage.ts';
 import type { EarlyFinding } from '../options.ts';
 import { enumerate, soakFaults } from '../plan/enumerate.ts';

@@ -1,10 +1,10 @@
 /** Finds the parts of a text that its syntax or its name declares as a password, even if they look like plain words. */
 
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { isSecretName, mentionsSecret } from '../protocols/masking.ts';
 import { parseDependency } from '../stores/address.ts';
 import { secretSpans } from '../stores/masking.ts';
-import { literal } from '../text/words.ts';
 import { isLocalPath, isTechnical } from './harmless.ts';
 import type { TextPlace } from './option-texts.ts';
 import { type Span, shifted, spansOf } from './words.ts';
@@ -51,10 +51,10 @@ function inValue(text: string): Span[] {
   // `actions/checkout@v4` is not Oracle's `user/password@host`.
   const address = /[:=]/.test(text) ? attempt(() => parseDependency('', text)) : undefined;
   const secrets = address?.secrets ?? [];
-  const inUserInfo = secrets.flatMap((secret) => matchesOf(text, `(?<=[:/])${literal(secret)}(?=@)`));
+  const inUserInfo = secrets.flatMap((secret) => matchesOf(text, `(?<=[:/])${escapeRegExp(secret)}(?=@)`));
   const inSettings = secrets
     .filter((secret) => !/^['"{]/.test(secret))
-    .flatMap((secret) => matchesOf(text, String.raw`(?<=(?:password|pwd)\s*=\s*)${literal(secret)}`, 'i'));
+    .flatMap((secret) => matchesOf(text, String.raw`(?<=(?:password|pwd)\s*=\s*)${escapeRegExp(secret)}`, 'i'));
   return [...preferring(inUserInfo, inText(text)), ...inSettings];
 }
 

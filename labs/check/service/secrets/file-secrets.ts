@@ -5,7 +5,7 @@
  * only if its key or its syntax says so, or if it is a random token.
  */
 import { basename, resolve } from 'node:path';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { variableOf } from '../discovery/application.ts';
 import { CONFIG_FILE, CONFIG_WORD } from '../discovery/command-files.ts';
 import { readHeadIfAny, readSearchedHead, readTextIfAny } from '../discovery/text-file.ts';

@@ -2,7 +2,8 @@
  * Lists the values of a config file of any format. It is lenient: a value that it lists twice, or that the format
  * would read differently, does no harm to masking.
  */
-import { attempt } from '../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { parseProperties, parseYamlProperties } from '../discovery/settings-files.ts';
 
 /** The key has those above it, with dots. It is empty for text whose key is unknown, such as a comment. */

@@ -1,6 +1,6 @@
 /** Splits one layer of a message into named values: JSON, XML, a form, printed objects, or `Name: value` lines. */
 import querystring from 'node:querystring';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { type Literal, literalsIn, PATH_LENGTH_MAX } from '../text/literals.ts';
 import type { Span } from './words.ts';
 

@@ -1,6 +1,6 @@
 /** Finds the parts of a text that look random. Whatever they are called, they may be keys or tokens. */
 import querystring from 'node:querystring';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { entriesOf, isHarmless, isLocalPath, JVM_OPTION, URL_PARTS, withoutDatabase } from './harmless.ts';
 import { isNoise, isRandom, type Span, shifted, spansOf, tokensOf } from './words.ts';
 

@@ -3,7 +3,8 @@
  *
  * Invariant: only the names in `secrets` are replaced. Any other `${…}` is text for a shell or for the service.
  */
-import { attempt } from '../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import { classify, named } from './classify.ts';

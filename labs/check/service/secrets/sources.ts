@@ -2,8 +2,8 @@
 
 import { dirname, resolve } from 'node:path';
 import { filesReadBy, type ReadFile } from '@mqlab/core/ports/real/user-files.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { decodeLatin1 } from '@mqlab/core/support/text-encoding.ts';
-import { attempt } from '../attempt.ts';
 import type { Setting } from '../discovery/application.ts';
 import { argumentsOf } from '../discovery/brokers/sources.ts';
 import { parseProperties } from '../discovery/settings-files.ts';

@@ -4,7 +4,7 @@
  * Invariant: without `--task`, a message is sent as the user wrote it.
  */
 import { resolve } from 'node:path';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { namesIn, readHeadIfAny } from '../discovery/text-file.ts';
 import { scriptsOf, wordsOf } from '../discovery/variables.ts';
 import type { Envelope, Framework, Transport } from '../frameworks/framework.ts';

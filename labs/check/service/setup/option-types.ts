@@ -3,7 +3,8 @@
  *
  * Invariant: an error quotes no text value, because any of them can be a password.
  */
-import { nearestName } from '@mqlab/core/config/config-definition.ts';
+
+import { nearestName } from '@mqlab/core/support/spelling.ts';
 import type { ServiceCheck } from '../options.ts';
 import { CheckSetupError } from '../result.ts';
 import { alternativeFor, alternativesOf, key, object, type Type } from './option.ts';

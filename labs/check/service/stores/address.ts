@@ -5,7 +5,7 @@
  */
 
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { CheckSetupError } from '../result.ts';
 import type { Form, Product, Written } from './definition.ts';
 import { FILE_STORE, SERVERS } from './list.ts';

@@ -5,9 +5,9 @@
  * cells such as `payload.total`. The elements of arrays form a collection of their own, such as `orders.items`.
  */
 
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { DAY_MS } from '@mqlab/core/support/units.ts';
 import { parse } from 'lossless-json';
-import { attempt } from '../attempt.ts';
 import { fixedFormatOf } from '../id-formats.ts';
 import type { Access } from '../protocols/protocol.ts';
 import { textOfBytes } from '../protocols/text.ts';

@@ -1,5 +1,6 @@
 /** Learns what one column of a message's own entries must hold: an amount, a value, or anything at all. */
-import { groupBy } from '../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { isSecretName, MASK } from '../protocols/masking.ts';
 import { BINARY, labelOf } from '../protocols/text.ts';
 import { type Amount, ARITHMETIC_ERROR, fieldsOf, fitAmount, isAmount } from './amounts.ts';

@@ -7,6 +7,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '@mqlab/core/support/errors.ts';
 import { CheckSetupError } from '../result.ts';
 import { parseDependency } from './address.ts';
 import type { Collection, Lens, Snapshot } from './collection.ts';
@@ -331,10 +332,7 @@ async function read(source: Source, scope: Scope): Promise<Collection[]> {
 
 function explain({ names, place, secrets }: Pick<Source, 'names' | 'place' | 'secrets'>, error: unknown): Error {
   const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
-  const detail = maskSecrets(first instanceof Error ? first.message : String(first), secrets).replace(
-    'password: ***',
-    'password',
-  );
+  const detail = maskSecrets(messageOf(first), secrets).replace('password: ***', 'password');
   const cause = CAUSES.find(([pattern]) => pattern.test(detail))?.[1];
   const hint =
     cause === 'authentication failed'

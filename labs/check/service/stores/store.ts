@@ -1,4 +1,6 @@
 /** What the reader of each kind of store implements. */
+
+import { messageOf } from '@mqlab/core/support/errors.ts';
 import type { Request, ServerSettings } from '../protocols/protocol.ts';
 import type { Collection, Lens } from './collection.ts';
 import type { Census } from './existing/census.ts';
@@ -78,6 +80,6 @@ export class NoLoginError extends Error {}
 /** A failure to read one table, collection or key. */
 export class TableError extends Error {
   constructor(table: string, cause: unknown) {
-    super(`${table}: ${cause instanceof Error ? cause.message : cause}`, { cause });
+    super(`${table}: ${messageOf(cause)}`, { cause });
   }
 }

@@ -4,7 +4,7 @@
  * Invariant: no write is dropped. Those beyond the bound share one target, which matches no collection.
  */
 
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { HttpApi } from '../protocols/http-api.ts';
 import type { Access, ProtocolName, Request, Response, ServerSettings } from '../protocols/protocol.ts';
 import type { Collection, Lens, Schema, Usage } from './collection.ts';

@@ -1,5 +1,5 @@
 /** Splits a structured log line into its fields. A nested field has a dotted name, such as `error.message`. */
-import { attempt } from '../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 
 export type LogField = readonly [name: string, value: string];
 

@@ -7,11 +7,6 @@ export function counted(count: number, unit: string): string {
   return `${count} ${count === 1 ? unit : `${unit.replace(/(?<=r)y$/, 'ie')}s`}`;
 }
 
-/** For use in a regular expression. */
-export function literal(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-}
-
 /** Such as `order-1 and 5 more`. */
 export function firstOf(names: readonly string[]): string {
   return `${names[0]}${names.length > 1 ? ` and ${names.length - 1} more` : ''}`;

@@ -6,8 +6,9 @@
 import { CLIENT_SETTINGS } from '@mqlab/core/client/client-config.ts';
 import type { Setting } from '@mqlab/core/client/settings.ts';
 import { brokerConfigDefinition } from '@mqlab/core/config/broker-config-lookup.ts';
-import { nearestName, parseConfig } from '@mqlab/core/config/config-definition.ts';
+import { parseConfig } from '@mqlab/core/config/config-definition.ts';
 import { TOPIC_CONFIGS } from '@mqlab/core/log/log-config.ts';
+import { nearestName } from '@mqlab/core/support/spelling.ts';
 import { expected, mapOf } from '@mqlab/reports/schema.ts';
 import * as v from 'valibot';
 

@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, s
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { messageOf } from '@mqlab/core/support/errors.ts';
 
 const TOP = fileURLToPath(new URL('../../../../', import.meta.url));
 /** The path in the installed package. */
@@ -37,9 +38,7 @@ export async function enginePack(onProblem: (problem: string) => void): Promise<
     keep(kept, pack);
     return pack;
   } catch (error) {
-    onProblem(
-      `Could not build the browser engine, so the page has no playground: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    onProblem(`Could not build the browser engine, so the page has no playground: ${messageOf(error)}`);
     return undefined;
   } finally {
     if (isMaker) rmSync(lock, { force: true });

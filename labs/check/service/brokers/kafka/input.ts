@@ -1,7 +1,7 @@
 /** Writes messages to the topics that the service consumes. */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { KAFKA } from '../../broker-terms.ts';
-import { groupBy } from '../../group-by.ts';
 import type { Input, RigView } from '../../rig/broker.ts';
 import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';
 import { laneOf } from '../../rig/place.ts';

@@ -1,7 +1,7 @@
 /** The records of a Produce request, for `--capture`. */
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import type { RecordBatch } from '@mqlab/core/protocol/record-batch.ts';
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { isText } from '../../codecs/schemaless.ts';
 import type { Publication } from '../../rig/publication.ts';
 

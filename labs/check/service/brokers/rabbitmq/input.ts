@@ -1,7 +1,7 @@
 /** Publishes persistent messages to the queue that the service consumes, and waits for their confirms. */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { RABBITMQ } from '../../broker-terms.ts';
-import { groupBy } from '../../group-by.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Input, RigView } from '../../rig/broker.ts';
 import type { Message, OwnedRecord, PlainRecord } from '../../rig/messages.ts';

@@ -1,5 +1,6 @@
 /** The AMQP properties of mqlab's messages. */
-import { attempt } from '../../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { CheckSetupError } from '../../result.ts';
 import type { Message, OwnedRecord } from '../../rig/messages.ts';
 import type { Settings } from '../../rig/setup.ts';

@@ -6,7 +6,8 @@
  * - Equal declarations get equal arguments, so that RabbitMQ accepts a repeated one.
  * - Whatever a matching policy sets is either applied, or named in a note.
  */
-import { attempt } from '../../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { encodeTable, entriesFor, entriesOf, type Table, tableOf } from './fields.ts';
 import type { MethodOf } from './methods.ts';
 

@@ -4,8 +4,8 @@
  * Invariant: the value decides. A name only adds a setting whose value cannot tell, such as a host without a port.
  */
 import type { Address } from '@mqlab/core/ports/network.ts';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { type BrokerName, KAFKA, RABBITMQ } from '../../broker-terms.ts';
-import { groupBy } from '../../group-by.ts';
 import { isDatabaseName } from '../addresses.ts';
 import { type Setting, variableOf } from '../application.ts';
 import { DEFAULT_PORTS, isLocalHost, type KnownBrokers } from './known.ts';

@@ -3,8 +3,9 @@
  *
  * A key whose value has the tag `!override` or `!reset` gets the prefix `!`: it replaces what earlier files have set.
  */
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { isNode, isScalar, parseAllDocuments, Scalar, visit } from 'yaml';
-import { attempt } from '../../attempt.ts';
 import { CheckSetupError } from '../../result.ts';
 import { causeOf, readYamlText } from '../config-file.ts';
 

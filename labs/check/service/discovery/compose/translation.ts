@@ -6,7 +6,7 @@
  */
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { type Dependency, parseDependency } from '../../stores/address.ts';
 import { isLoopbackHost, meaningOf } from '../addresses.ts';
 import type { Network } from './network.ts';

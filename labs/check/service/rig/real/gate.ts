@@ -8,6 +8,7 @@
 
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { DEFAULT_PORTS, KnownBrokers } from '../../discovery/brokers/known.ts';
 import { CLOSED, mentionsIn, PROXIES } from '../../discovery/brokers/mentions.ts';
 import {
@@ -32,7 +33,6 @@ import { envFilesOf } from '../../discovery/env-files.ts';
 import { mailSettingsInCode } from '../../discovery/mail/code.ts';
 import { declaredProblem, isMailDependency } from '../../discovery/mail/servers.ts';
 import { directoriesOf, ENVIRONMENT, wordsOf } from '../../discovery/variables.ts';
-import { groupBy } from '../../group-by.ts';
 import { isIsolated } from '../../isolation/availability.ts';
 import { CheckSetupError } from '../../result.ts';
 import { uses } from '../environment.ts';

@@ -1,7 +1,7 @@
 /** Finds out who has opened a connection to mqlab. It needs Linux's /proc. */
 import { readdirSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { CLOCK } from '../../clock.ts';
 import { procText, socketsOf, statOf } from '../../discovery/connections.ts';
 import type { Origin } from '../child.ts';

@@ -12,7 +12,7 @@ import { killOnExit } from '@mqlab/bench/common/programs/kill-on-exit.ts';
 import { familyIn, processTable } from '@mqlab/bench/common/programs/process-table.ts';
 import { spawnProgram } from '@mqlab/bench/common/programs/start.ts';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { statOf } from '../../discovery/connections.ts';
 import { CheckSetupError } from '../../result.ts';
 import type * as machine from '../child.ts';

@@ -1,7 +1,7 @@
 /** Remembers the addresses that the check has replaced, so that a connection to one of them can be explained. */
 import { addressText } from '@mqlab/core/ports/address.ts';
 import type { Address } from '@mqlab/core/ports/network.ts';
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import type { Setting } from '../../discovery/application.ts';
 import { isLocalHost, type KnownBrokers } from '../../discovery/brokers/known.ts';
 import { CLOSED, PROXIES } from '../../discovery/brokers/mentions.ts';

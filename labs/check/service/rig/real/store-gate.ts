@@ -4,7 +4,7 @@
  * Invariants: no connection is opened, and no sentence contains a value.
  */
 import { resolve } from 'node:path';
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { isDatabaseName, meaningOf } from '../../discovery/addresses.ts';
 import { variableOf } from '../../discovery/application.ts';
 import type { KnownBrokers } from '../../discovery/brokers/known.ts';

@@ -5,8 +5,8 @@
  * or if the outcome comes by chance and a repeat of the fault does not show it. Otherwise the check cannot pass.
  */
 
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { FULL_SIZE, type Search } from '../../faults/profile.ts';
-import { groupBy } from '../../group-by.ts';
 import { finalReadOf } from '../../judge/history.ts';
 import { sightingsIn } from '../../judge/sightings.ts';
 import { channelOf, type Fault, faultName, faultTitle } from '../../plan/fault.ts';

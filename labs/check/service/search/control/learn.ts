@@ -1,8 +1,7 @@
 /** Learns a further outcome from messages that no fault has touched, and what it adds to each total. */
 
-import { sum } from '@mqlab/core/support/lists.ts';
+import { groupBy, sum } from '@mqlab/core/support/lists.ts';
 import type { Search } from '../../faults/profile.ts';
-import { groupBy } from '../../group-by.ts';
 import { overwrittenIn } from '../../judge/erasure.ts';
 import { hasConcurrentWork, redeliveredIdsIn } from '../../judge/overlap.ts';
 import { deviationOf } from '../../judge/total.ts';

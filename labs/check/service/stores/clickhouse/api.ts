@@ -1,5 +1,6 @@
 /** ClickHouse's HTTP interface. The `query` parameter and the body together are a statement, followed by its data. */
-import { attempt } from '../../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import {
   type ApiError,
   type HttpApi,

@@ -10,7 +10,8 @@
  * client gets an Exception in place of the response. If it does not wait for an async insert, the server gets none of
  * its rows, and the INSERT succeeds.
  */
-import { attempt } from '../../attempt.ts';
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import {
   canFail,
   type Match,

@@ -6,8 +6,7 @@
  * - A table without parts is scanned for each read.
  */
 
-import { sum } from '@mqlab/core/support/lists.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy, sum } from '@mqlab/core/support/lists.ts';
 import type { Client } from './client.ts';
 import { lineOf, quoteAll } from './literal.ts';
 

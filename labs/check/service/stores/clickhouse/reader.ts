@@ -3,7 +3,7 @@
  * snapshot across tables, so each is consistent only in itself.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { ServerSettings } from '../../protocols/protocol.ts';
 import type { Collection } from '../collection.ts';
 import type { Census } from '../existing/census.ts';

@@ -1,7 +1,7 @@
 /** The requests of the reader. None changes a document, or makes one searchable earlier. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { isSafeNumber, parse } from 'lossless-json';
-import { attempt } from '../../attempt.ts';
 import type { HttpResponse } from '../../protocols/http-api.ts';
 import type { Row } from '../collection.ts';
 import { basicAuthorization, HttpClient, TooLargeError } from '../http-client.ts';

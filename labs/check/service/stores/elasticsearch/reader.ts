@@ -2,7 +2,8 @@
  * Reads the indices that the service writes. A cluster has many others, such as its own logs, so those are read only
  * if the service's requests cannot be decoded.
  */
-import { groupBy } from '../../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { assemble, type Collection } from '../collection.ts';
 import { type Login, type Scope, type Store, TableError } from '../store.ts';
 import { collectionNameOf, INTERNAL_INDEX, type Written } from './actions.ts';

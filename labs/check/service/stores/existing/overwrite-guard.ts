@@ -8,7 +8,7 @@
  * Invariant: it decodes the bytes itself, so it does not depend on how the effects are judged.
  */
 import { addressText } from '@mqlab/core/ports/address.ts';
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { type HttpRequest, httpRequestOf } from '../../protocols/http-api.ts';
 import { REQUEST_LINE, readBody, readHead } from '../../protocols/http-framing.ts';
 import type { Request } from '../../protocols/protocol.ts';

@@ -1,7 +1,7 @@
 /** MongoDB's wire protocol: OP_MSG, and OP_QUERY for the handshake. The server is offered no compressor. */
 
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { Binary, type Document, deserialize, serialize } from 'bson';
-import { attempt } from '../../attempt.ts';
 import { Cursor } from '../../protocols/cursor.ts';
 import {
   type Access,

@@ -1,8 +1,8 @@
 /** Reads MySQL and MariaDB in read-only transactions with a consistent snapshot. Changes are found by checksums. */
 import { randomUUID } from 'node:crypto';
 import { userInfo } from 'node:os';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { type Connection, createConnection } from 'mysql2/promise';
-import { groupBy } from '../../group-by.ts';
 import { append, type Collection, type Row, type Schema } from '../collection.ts';
 import type { Census } from '../existing/census.ts';
 import type { LargeTable } from '../mirror.ts';

@@ -1,7 +1,7 @@
 /** Reads PostgreSQL in read-only REPEATABLE READ transactions. A row's `xmin` says whether it has changed. */
 import { userInfo } from 'node:os';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import pg from 'pg';
-import { groupBy } from '../../group-by.ts';
 import type { Collection, Row, Schema } from '../collection.ts';
 import type { Census } from '../existing/census.ts';
 import type { LargeTable } from '../mirror.ts';

@@ -4,7 +4,8 @@
  * Strings, JSON documents and the hashes of single entities are grouped by the pattern of their keys, with one entry
  * per key. In any other hash, and in a set, sorted set, list or stream, each element is an entry.
  */
-import { groupBy } from '../../group-by.ts';
+
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { textOfBytes } from '../../protocols/text.ts';
 import { assemble, type Collection, type Entry, EntryCache, type Lens, type Row, type Schema } from '../collection.ts';
 import { patternOf } from '../wire.ts';

@@ -1,6 +1,6 @@
 /** Redis's RESP2 and RESP3. A request is one command. A connection that subscribes or monitors becomes opaque. */
 
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { isSecretName, MASK } from '../../protocols/masking.ts';
 import {
   type Access,

@@ -1,6 +1,6 @@
 /** Groups objects into collections by their keys, and splits an object into records. A path is `BUCKET/KEY`. */
 import { gunzipSync } from 'node:zlib';
-import { attempt } from '../../attempt.ts';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { isPrintable } from '../../protocols/text.ts';
 import { type Entry, entryOf, type Lens, type Schema, structured } from '../collection.ts';
 import { withoutNumber } from '../numbered.ts';

@@ -4,11 +4,11 @@ import { buildEndTxnBatch, ControlType } from '@mqlab/core/protocol/control-reco
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn } from '@mqlab/core/protocol/record-batch.ts';
 import { type BatchOptions, buildBatch } from '@mqlab/core/protocol/record-batch-builder.ts';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import { recordText } from '../../../service/brokers/kafka/bodies.ts';
 import { whyNotConsuming } from '../../../service/brokers/kafka/explain.ts';
 import { TopicInput } from '../../../service/brokers/kafka/input.ts';
 import { KafkaSession } from '../../../service/brokers/kafka/session.ts';
-import { groupBy } from '../../../service/group-by.ts';
 import type { TopicOptions } from '../../../service/options.ts';
 import type { Broker, BrokerProxy, Input } from '../../../service/rig/broker.ts';
 import type { Groups, Partitions } from '../../../service/rig/capabilities.ts';

@@ -5,7 +5,7 @@
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';
 import { recordsOf } from '@mqlab/core/protocol/record.ts';
 import { batchesIn } from '@mqlab/core/protocol/record-batch.ts';
-import { groupBy } from '../../../service/group-by.ts';
+import { groupBy } from '@mqlab/core/support/lists.ts';
 import type { Process } from '../process.ts';
 import { isRetriable, KafkaClient, KafkaError } from './client.ts';
 import type { Lane } from './group.ts';
