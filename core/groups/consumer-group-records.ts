@@ -1,9 +1,10 @@
 import type { Reader } from '../protocol/reader.ts';
 import { Reader as BytesReader } from '../protocol/reader.ts';
 import { array, bits64, bytes, int8, int32, int64, message, string, struct, uuid } from '../protocol/schema.ts';
-import { Writer } from '../protocol/writer.ts';
+import type { Writer } from '../protocol/writer.ts';
 import type { ConsumerMember, MemberMetadata, MemberState, ResolvedRegex } from './consumer-member.ts';
 import type { CoordinatorRecord } from './records.ts';
+import { encoded } from './records.ts';
 import { type AssignedPartitions, listed, type TopicPartitions, topicPartitionsOf } from './topic-partitions.ts';
 
 /**
@@ -111,20 +112,6 @@ const RegexValue = message('ConsumerGroupRegularExpressionValue', VALUE, {
 });
 
 const STATES: readonly MemberState[] = ['Stable', 'UnrevokedPartitions', 'UnreleasedPartitions'];
-
-function encoded(
-  type: number,
-  key: (writer: Writer) => void,
-  value: ((writer: Writer) => void) | null,
-): CoordinatorRecord {
-  const bytesOf = (prefix: number, write: (writer: Writer) => void): Buffer => {
-    const writer = new Writer(128);
-    writer.int16(prefix);
-    write(writer);
-    return writer.toBuffer();
-  };
-  return { key: bytesOf(type, key), value: value === null ? null : bytesOf(0, value) };
-}
 
 function listedWithEpochs(partitions: AssignedPartitions) {
   return listed(partitions).map((each) => ({

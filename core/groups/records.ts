@@ -110,11 +110,21 @@ export type GroupRecord =
   | { readonly type: 'group'; readonly groupId: string; readonly value: StoredGroup | null }
   | { readonly type: 'unknown'; readonly typeId: number };
 
-function prefixed(prefix: number, write: (writer: Writer) => void): Buffer {
+/** The key or value of a coordinator's record: its type or version, then its fields. */
+export function prefixed(prefix: number, write: (writer: Writer) => void): Buffer {
   const writer = new Writer(128);
   writer.int16(prefix);
   write(writer);
   return writer.toBuffer();
+}
+
+/** A record whose value has version 0. Without a value it is a tombstone. */
+export function encoded(
+  type: number,
+  key: (writer: Writer) => void,
+  value: ((writer: Writer) => void) | null,
+): CoordinatorRecord {
+  return { key: prefixed(type, key), value: value === null ? null : prefixed(0, value) };
 }
 
 export function offsetRecord(

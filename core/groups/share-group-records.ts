@@ -1,7 +1,8 @@
 import { Reader } from '../protocol/reader.ts';
 import { array, bits64, int8, int32, int64, message, string, uuid } from '../protocol/schema.ts';
-import { Writer } from '../protocol/writer.ts';
+import type { Writer } from '../protocol/writer.ts';
 import type { CoordinatorRecord } from './records.ts';
+import { encoded } from './records.ts';
 import type { ShareMember, ShareMemberMetadata, SharePartitionStates, SharePartitions } from './share-member.ts';
 import { listed, type TopicPartitions, topicPartitionsOf } from './topic-partitions.ts';
 
@@ -84,20 +85,6 @@ const PartitionStatesValue = message('ShareGroupStatePartitionMetadataValue', VA
   initializedTopics: namedPartitions,
   deletingTopics: array({ topicId: uuid(), topicName: string() }),
 });
-
-function encoded(
-  type: number,
-  key: (writer: Writer) => void,
-  value: ((writer: Writer) => void) | null,
-): CoordinatorRecord {
-  const bytesOf = (prefix: number, write: (writer: Writer) => void): Buffer => {
-    const writer = new Writer(128);
-    writer.int16(prefix);
-    write(writer);
-    return writer.toBuffer();
-  };
-  return { key: bytesOf(type, key), value: value === null ? null : bytesOf(0, value) };
-}
 
 export function encodeShareGroupRecord(record: ShareGroupRecord): CoordinatorRecord {
   const { groupId } = record;

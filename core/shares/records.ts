@@ -1,7 +1,6 @@
-import type { CoordinatorRecord } from '../groups/records.ts';
+import { type CoordinatorRecord, prefixed } from '../groups/records.ts';
 import { Reader } from '../protocol/reader.ts';
 import { array, int8, int16, int32, int64, message, string, uuid } from '../protocol/schema.ts';
-import { Writer } from '../protocol/writer.ts';
 import type { StateBatch } from './persister.ts';
 
 /**
@@ -84,13 +83,6 @@ export type ShareRecord =
   | { readonly kind: 'snapshot'; readonly key: ShareKey; readonly snapshot: ShareSnapshot }
   | { readonly kind: 'update'; readonly key: ShareKey; readonly update: ShareUpdate }
   | { readonly kind: 'tombstone'; readonly key: ShareKey };
-
-function prefixed(prefix: number, write: (writer: Writer) => void): Buffer {
-  const writer = new Writer(128);
-  writer.int16(prefix);
-  write(writer);
-  return writer.toBuffer();
-}
 
 export function encodeShareRecord(record: ShareRecord): CoordinatorRecord {
   const { key } = record;

@@ -1,8 +1,7 @@
-import type { CoordinatorRecord } from '../groups/records.ts';
+import { type CoordinatorRecord, prefixed } from '../groups/records.ts';
 import { Reader } from '../protocol/reader.ts';
 import { array, int8, int16, int32, int64, message, string } from '../protocol/schema.ts';
 import { WireError } from '../protocol/wire-error.ts';
-import { Writer } from '../protocol/writer.ts';
 import { NO_EPOCH, NO_PARTITIONS, TRANSACTION_STATES, type Transaction } from './transaction.ts';
 
 /**
@@ -42,13 +41,6 @@ export interface TransactionRecord {
   readonly transactionalId: string;
   /** Null for a tombstone. */
   readonly value: Transaction | null;
-}
-
-function prefixed(prefix: number, write: (writer: Writer) => void): Buffer {
-  const writer = new Writer(128);
-  writer.int16(prefix);
-  write(writer);
-  return writer.toBuffer();
 }
 
 export function transactionRecord(

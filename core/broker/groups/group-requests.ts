@@ -1,4 +1,3 @@
-import type { ClusterImage } from '../../controller/image.ts';
 import type { GroupCoordinator } from '../../groups/group-coordinator.ts';
 import type { TopicVisibility } from '../../groups/topic-partitions.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
@@ -30,18 +29,6 @@ export interface TopicLookup {
   partitionCount(topic: string): number | undefined;
   nameOf(topicId: string): string | undefined;
   idOf(topic: string): string | undefined;
-}
-
-export function topicLookup(image: ClusterImage): TopicLookup {
-  return {
-    partitionCount: (topic) => image.topics.get(topic)?.partitions.length,
-    nameOf: (topicId) => image.topicById(topicId)?.name,
-    idOf: (topic) => image.topics.get(topic)?.topicId,
-  };
-}
-
-export function contextOf(call: RequestCall): GroupRequestContext {
-  return { apiVersion: call.apiVersion, clientId: call.clientId, clientHost: `/${call.connection.remote.host}` };
 }
 
 const NO_OFFSET = -1;
