@@ -55,9 +55,10 @@ export class FileDecoder {
     } catch {
       // A later chunk can start with the rest of a valid character.
       const [valid] = /^\ufffd{0,3}[^\ufffd]*/.exec((isFirst ? '   ' : '') + new TextDecoder(encoding).decode(bytes))!;
+      this.#requireNoNul(valid);
       throw this.#error(valid, `is not ${encoding.toUpperCase()}`, 'windows-1252 (Excel\'s plain "CSV") or gb18030');
     }
-    if (text.includes('\0')) throw this.#error(text.slice(0, text.indexOf('\0')), NUL, 'utf-16le');
+    this.#requireNoNul(text);
     this.#line += lineBreaksIn(text);
     // A tool that does not know the mark may have added a second one.
     return isFirst ? text.replace(/^\ufeff+/, '') : text;
@@ -78,6 +79,10 @@ export class FileDecoder {
       const allowed = 'utf-8, utf-16le, windows-1252, gb18030, shift_jis …';
       throw new EncodingError(this.#file, `unknown encoding "${encoding}"; allowed: ${allowed}`);
     }
+  }
+
+  #requireNoNul(text: string): void {
+    if (text.includes('\0')) throw this.#error(text.slice(0, text.indexOf('\0')), NUL, 'utf-16le');
   }
 
   /** It quotes nothing, because the file may hold secrets. */

@@ -88,6 +88,7 @@ test.each<[name: string, content: string | Buffer, cause: string, options?: Inpu
   ['orders.xlsx', Buffer.from('504b030414000600', 'hex'), 'a workbook'],
   ['orders.csv.gz', Buffer.from('1f8b0800', 'hex'), 'compressed with gzip'],
   ['zero.csv', 'id\n1\0\n', 'line 2 contains a NUL byte'],
+  ['unmarked-accents.csv', utf16, 'line 1 contains a NUL byte'],
   ['unmarked.csv', Buffer.from('id\n1\n', 'utf16le'), '--encoding utf-16le'],
   ['cut.csv', Buffer.from('id\né', 'utf8').subarray(0, 4), 'line 2 ends inside a character'],
   ['quote.csv', 'id,b\n1,2\n2,"x\n', 'a quote is not closed'],
