@@ -6,6 +6,7 @@ import { largest } from '@mqlab/core/support/lists.ts';
 import { durationSeconds, isUnlimited, numberWithin, parseMessageRate } from '@mqlab/core/support/units.ts';
 import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
 import { flagOf, loadOf, numberOf, RATE_FIELDS, withMessageSize } from '../capacity/input/topic-fields.ts';
+import { size } from '../common/measure/quantities.ts';
 import type { Additions } from './history/layout.ts';
 import type { HistoryFlags } from './history/readings.ts';
 import { type Goal, QUEUES_MAX } from './model/advice.ts';
@@ -14,7 +15,7 @@ import { hashOf, KeyCounts } from './model/keys.ts';
 import { currentLayout } from './model/layouts.ts';
 import { SCALING_REMEDIES } from './model/remedies.ts';
 import { type Numbers, rateOfOneConsumer, situationOfNumbers } from './numbers.ts';
-import { about, size } from './output/quantities.ts';
+import { about } from './output/quantities.ts';
 import type { Given, Note } from './situation.ts';
 
 type TextFlag =

@@ -1,7 +1,7 @@
 /** Formats the numbers of a forecast. */
 
 import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
-import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
+import { formatNumber } from '@mqlab/reports/format.ts';
 
 export const count = (value: number): string => formatNumber(Math.round(value));
 /** An estimate has three significant digits. */
@@ -13,7 +13,6 @@ export const atMost = (value: number): string => {
   const unit = Math.min(1, 10 ** (Math.floor(Math.log10(value)) - 2));
   return formatNumber(Math.floor(value / unit + 1e-9) * unit);
 };
-export const size = (bytes: number): string => formatQuantity(bytes, 'bytes').replace('\u00a0', ' ');
 export const percent = (share: number): string => `${about(share * 100)}%`;
 
 const UNIT_SECONDS = { s: 1, min: 60, h: 3600, days: DAY_SECONDS } as const;

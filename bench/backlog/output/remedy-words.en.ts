@@ -1,9 +1,11 @@
 /** The English text about loss, remedies and the rehearsal. */
+
+import { size } from '../../common/measure/quantities.ts';
 import type { Outcome, RemedyName } from '../model/remedies.ts';
 import type { Loss } from '../model/retention.ts';
 import type { Kill, Rehearsal } from '../rehearsal/result.ts';
 import type { Role } from '../remedy/actions.ts';
-import { about, atMost, count, percent, size } from './quantities.ts';
+import { about, atMost, count, percent } from './quantities.ts';
 import { counted, time } from './units.en.ts';
 
 const remedies: Readonly<Record<RemedyName, (size: number) => string>> = {

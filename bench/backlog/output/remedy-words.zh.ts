@@ -1,5 +1,7 @@
 /** The Chinese text about loss, remedies and the rehearsal. */
-import { about, atMost, count, percent, size } from './quantities.ts';
+
+import { size } from '../../common/measure/quantities.ts';
+import { about, atMost, count, percent } from './quantities.ts';
 import type { remedyEn } from './remedy-words.en.ts';
 import { estimate, messages, time } from './units.zh.ts';
 

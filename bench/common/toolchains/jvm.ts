@@ -1,14 +1,14 @@
 // The options of a JVM that lives for seconds: a tool, a compiler, or a client or server in a test. They favor startup
 // time over peak speed, so they are not for a JVM whose performance is measured.
 import { readFileSync } from 'node:fs';
+import { attempt } from '@mqlab/core/support/errors.ts';
 
 /** Without them, the JVM prints a warning or rejects the option. */
 function hasHugePages(): boolean {
-  try {
-    return /\[(always|madvise)\]/.test(readFileSync('/sys/kernel/mm/transparent_hugepage/enabled', 'utf8'));
-  } catch {
-    return false;
-  }
+  return (
+    attempt(() => /\[(always|madvise)\]/.test(readFileSync('/sys/kernel/mm/transparent_hugepage/enabled', 'utf8'))) ??
+    false
+  );
 }
 
 /** For the `JAVA_TOOL_OPTIONS` of a JVM whose command line selects a garbage collector. Selecting two is an error. */

@@ -1,4 +1,6 @@
 /** A client for the REST API of a Trogdor coordinator. Every request has a timeout. */
+
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 
 /** The fields depend on `class`. The agent stops the task after `durationMs`. */
@@ -110,9 +112,5 @@ export class Coordinator {
 }
 
 function objectIn(text: string): Record<string, unknown> {
-  try {
-    return { ...JSON.parse(text) };
-  } catch {
-    return {};
-  }
+  return attempt(() => ({ ...JSON.parse(text) })) ?? {};
 }

@@ -2,6 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { processUsage } from '../../common/measure/process-usage.ts';
 import { type RunningServer, startServer } from '../../common/programs/start-server.ts';
 import { brokerCommand } from '../peers/mqlab/server-process.ts';
@@ -22,11 +23,7 @@ export async function startTimed(dataDir: string): Promise<TimedNode> {
 
 /** Returns null without /proc. */
 export function openHandles(pid: number): number | null {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).length;
-  } catch {
-    return null;
-  }
+  return attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? null;
 }
 
 export interface IdleCost {

@@ -8,6 +8,7 @@
  * that could give another name is rejected.
  */
 import { compileJavaRegex, type JavaRegex } from '../../security/java-regex.ts';
+import { attempt } from '../../support/errors.ts';
 
 export type PrincipalRules = (subject: string) => string | null;
 
@@ -15,11 +16,7 @@ const RULE = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?)
 
 /** Null if the rules are invalid. `compilePrincipalRules` says why. */
 export function parsePrincipalRules(text: string): PrincipalRules | null {
-  try {
-    return compilePrincipalRules(text.trim() || 'DEFAULT');
-  } catch {
-    return null;
-  }
+  return attempt(() => compilePrincipalRules(text.trim() || 'DEFAULT')) ?? null;
 }
 
 /** @throws SyntaxError if a rule is invalid or not supported, or if there is none. */

@@ -10,6 +10,7 @@ import { lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lockFile } from '../../ports/real/file-lock.ts';
+import { attempt } from '../../support/errors.ts';
 
 export interface ZooKeeperPeer {
   readonly nodeId: number;
@@ -64,11 +65,7 @@ function normalized(connect: string): string {
 }
 
 function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
+  return attempt(() => process.kill(pid, 0)) ?? false;
 }
 
 /** A pid can be reused, so only the lock shows that the process is a broker. */

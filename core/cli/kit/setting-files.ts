@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { checkBytes } from '../../ports/real/file-limits.ts';
+import { attempt } from '../../support/errors.ts';
 
 const FILE_SETTING = /(^|\.)(ssl|sasl|https)\..*\.(location|file|url)$/;
 
@@ -16,9 +17,5 @@ export function checkSettingFiles(settings: Iterable<readonly [name: string, val
 
 /** The code that reads the file reports any other problem. */
 function sizeOf(location: string): number {
-  try {
-    return statSync(location.startsWith('file:') ? new URL(location) : location).size;
-  } catch {
-    return 0;
-  }
+  return attempt(() => statSync(location.startsWith('file:') ? new URL(location) : location).size) ?? 0;
 }

@@ -15,6 +15,7 @@ import { isLoopbackName } from '../../ports/loopback.ts';
 import { isOwnUser, OWN_USER_ONLY } from '../../ports/real/own-user.ts';
 import { crossSiteReason } from '../../security/http-guard.ts';
 import { messageOf } from '../../support/errors.ts';
+import { readUpTo } from '../../support/streams.ts';
 import { RuleError } from '../rule.ts';
 import { Control } from './control.ts';
 import { ControlError } from './fault-host.ts';
@@ -110,17 +111,12 @@ function checkNames(kind: string, given: object, allowed: readonly string[]): vo
 
 /** An empty body counts as `{}`. Bytes beyond the limit are discarded, so that the client can read the error. */
 async function readBody(request: IncomingMessage): Promise<object> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
-  }
+  const { content, bytes } = await readUpTo(request, BODY_BYTES_MAX);
   if (bytes > BODY_BYTES_MAX)
     throw new ControlError(413, `The body has ${bytes} bytes; the limit is ${BODY_BYTES_MAX}`);
   let body: unknown;
   try {
-    body = JSON.parse(Buffer.concat(chunks).toString('utf8').trim() || '{}');
+    body = JSON.parse(content.toString('utf8').trim() || '{}');
   } catch (error) {
     throw new ControlError(400, `The body is not valid JSON: ${(error as Error).message}`);
   }

@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { isLoopbackName } from '../../ports/loopback.ts';
 import { crossSiteReason } from '../../security/http-guard.ts';
+import { readUpTo } from '../../support/streams.ts';
 import { BODY_BYTES_MAX, CONNECTIONS_MAX } from '../limits.ts';
 import { RegistryError } from '../registry-error.ts';
 import type { SchemaStore } from '../store.ts';
@@ -92,13 +93,8 @@ function decodeSegment(segment: string): string {
 
 /** Bytes beyond the limit are discarded, so that the client can read the error. */
 async function readBody(request: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
-  }
-  if (bytes <= BODY_BYTES_MAX) return Buffer.concat(chunks).toString('utf8');
+  const { content, bytes } = await readUpTo(request, BODY_BYTES_MAX);
+  if (bytes <= BODY_BYTES_MAX) return content.toString('utf8');
   throw new RegistryError('bodyTooLarge', `The body has ${bytes} bytes. The limit is ${BODY_BYTES_MAX}.`);
 }
 

@@ -1,5 +1,6 @@
 /** Matches the names of properties with RE2, because a backtracking engine can take exponential time. */
 import { RE2JS } from 're2js';
+import { attempt } from '../../support/errors.ts';
 import type { WorkBudget } from '../work-budget.ts';
 
 const STEPS_PER_INSTRUCTION = 10;
@@ -30,10 +31,6 @@ export class Patterns {
     this.#budget.spend(
       pattern.length * (STEPS_PER_INSTRUCTION * Math.min(copies, REPETITIONS_MAX) + pattern.length / 16),
     );
-    try {
-      return RE2JS.compile(RE2JS.translateRegExp(pattern));
-    } catch {
-      return undefined;
-    }
+    return attempt(() => RE2JS.compile(RE2JS.translateRegExp(pattern)));
   }
 }

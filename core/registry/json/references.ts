@@ -1,4 +1,6 @@
 /** Resolves `$ref` in a JSON Schema and the schemas that it was registered with. Nothing is downloaded. */
+
+import { attempt } from '../../support/errors.ts';
 import { isJsonObject, type JsonObject } from '../json-values.ts';
 import type { WorkBudget } from '../work-budget.ts';
 
@@ -85,9 +87,5 @@ function pointedAt(root: unknown, pointer: string): unknown {
 }
 
 function percentDecoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
+  return attempt(() => decodeURIComponent(text)) ?? text;
 }

@@ -6,6 +6,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { messageOf } from '@mqlab/core/support/errors.ts';
+import { readUpTo } from '@mqlab/core/support/streams.ts';
 import type { PageFile } from '../page-files.ts';
 import { admit, SAFE_HEADERS } from './guard.ts';
 
@@ -87,14 +88,9 @@ async function answer(request: IncomingMessage, { token, files, route }: ServerO
 }
 
 async function bodyOf(request: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > BODY_BYTES_MAX) throw new SyntaxError(`The request body exceeds ${BODY_BYTES_MAX} bytes`);
-    chunks.push(chunk);
-  }
-  return JSON.parse(Buffer.concat(chunks).toString('utf8'));
+  const tooLarge = (): Error => new SyntaxError(`The request body exceeds ${BODY_BYTES_MAX} bytes`);
+  const { content } = await readUpTo(request, BODY_BYTES_MAX, tooLarge);
+  return JSON.parse(content.toString('utf8'));
 }
 
 function send(

@@ -12,6 +12,7 @@ import { isIP } from 'node:net';
 import * as asn1 from 'asn1js';
 import forge from 'node-forge';
 import * as pki from 'pkijs';
+import { DAY_MS } from '../../../support/units.ts';
 
 /**
  * Creates X.509 certificates for local clusters and tests: a certificate authority, and what it issues to brokers and
@@ -36,7 +37,6 @@ export interface CertificateSpec {
   readonly days: number;
 }
 
-const DAY_MS = 86_400_000;
 const SERIAL_BYTES = 16;
 const X509_V3 = 2;
 const ECDSA_SHA256 = '1.2.840.10045.4.3.2';

@@ -6,6 +6,7 @@ import { createServer as createHttp1, type IncomingMessage, type ServerResponse 
 import { createServer as createHttp2, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import { brotliDecompressSync, inflateRawSync, unzipSync, zstdDecompressSync } from 'node:zlib';
 import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
+import { readUpTo } from '@mqlab/core/support/streams.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import { NETWORK, type Network, type Socket } from '../network.ts';
 import type { StubOptions } from '../options.ts';
@@ -182,13 +183,8 @@ async function listen(
 }
 
 async function bodyOf(request: Request): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+  const { content } = await readUpTo(request, BODY_BYTES_MAX);
+  return content;
 }
 
 function decompressed(body: Buffer, { headers }: Request, isGrpc: boolean): Buffer {

@@ -1,6 +1,7 @@
 /** The connections of a reader to a store that speaks HTTP. It follows no redirect, and uses no proxy. */
 import http from 'node:http';
 import https from 'node:https';
+import { readUpTo } from '@mqlab/core/support/streams.ts';
 import type { HttpResponse } from '../protocols/http-api.ts';
 import { type Login, READ_TIMEOUT_MS } from './store.ts';
 
@@ -55,13 +56,8 @@ export function basicAuthorization({ user, password = '' }: Login): http.Outgoin
 }
 
 async function whole(response: http.IncomingMessage): Promise<HttpResponse> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response) {
-    bytes += chunk.length;
-    if (bytes > BODY_BYTES_MAX) throw new TooLargeError('The response is larger than 256 MiB');
-    chunks.push(chunk);
-  }
+  const tooLarge = (): Error => new TooLargeError('The response is larger than 256 MiB');
+  const { content } = await readUpTo(response, BODY_BYTES_MAX, tooLarge);
   const headers = new Map(Object.entries(response.headers).map(([name, value]) => [name, String(value)]));
-  return { status: response.statusCode!, headers, body: Buffer.concat(chunks) };
+  return { status: response.statusCode!, headers, body: content };
 }

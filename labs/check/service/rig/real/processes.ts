@@ -146,9 +146,5 @@ function launch(command: string | readonly string[], options: SpawnOptions): Chi
 }
 
 function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
-  }
+  return attempt(() => readFileSync(path, 'latin1')) ?? '';
 }
