@@ -90,10 +90,14 @@ function alternativeLines({ alternatives, question, plan }: Answer, language: La
       const isRepeated = each.changes.length > 1 && each.changes.every((change) => listed.includes(change));
       const machines = joined(machineParts(each.question, each.plan.brokers), ', ');
       const text = joined([machines, !isRepeated && tradeOffText(each, true)], '. ');
-      return hanging(dollars(each.plan.cost.total!), concat(flags, text)[language], LABEL_WIDTH).split('\n');
+      return hangingLines(dollars(each.plan.cost.total!), concat(flags, text)[language], LABEL_WIDTH);
     },
   );
   return [labelsOf(language).alternatives, ...lines, ''];
+}
+
+function hangingLines(label: string, text: string, indent: number): string[] {
+  return hanging(label, text, indent).split('\n');
 }
 
 /**
@@ -111,13 +115,13 @@ export function summaryText(answer: Answer, linesMax: number = LINES_MAX, langua
   ]);
   const leading = [headline(answer), ...headlineNotes(answer)];
   const isLeading = (note: Bilingual): boolean => leading.some((text) => text.en.includes(note.en));
-  const top = leading.flatMap((text) => hanging('', text[language], 0));
+  const top = leading.flatMap((text) => hangingLines('', text[language], 0));
   const [setup, results] = [setupFacts(answer), resultFacts(answer)];
   let alternatives = alternativeLines(answer, language);
   const omitted = new Set<FactName | Bilingual>();
   const facts = (all: readonly Fact[]): string[] =>
     all.flatMap(([name, text]) =>
-      omitted.has(name) ? [] : hanging(labels.facts[name], text[language], LABEL_WIDTH).split('\n'),
+      omitted.has(name) ? [] : hangingLines(labels.facts[name], text[language], LABEL_WIDTH),
     );
   const all = (): string[] => [
     ...top,
@@ -130,7 +134,7 @@ export function summaryText(answer: Answer, linesMax: number = LINES_MAX, langua
     ...facts(results),
     '',
     ...alternatives,
-    ...remarks.flatMap((note) => (omitted.has(note) || isLeading(note) ? [] : hanging('-', note[language], 2))),
+    ...remarks.flatMap((note) => (omitted.has(note) || isLeading(note) ? [] : hangingLines('-', note[language], 2))),
   ];
   // A warning matters more than these, which `--explain` has too.
   const optional: FactName[] =
