@@ -10,8 +10,13 @@ import { Group, type JoinRequest, type Membership } from './group.ts';
 export const [LATEST, EARLIEST] = [-1, -2];
 const { NONE } = ErrorCode;
 
+interface Topic<Partition> {
+  readonly name: string;
+  readonly partitions: readonly Partition[];
+}
+
 interface Topics<Partition> {
-  readonly topics: readonly { readonly name: string; readonly partitions: readonly Partition[] }[];
+  readonly topics: readonly Topic<Partition>[];
 }
 
 type InGroup = { readonly groupId: string };
@@ -180,6 +185,9 @@ export type ApiName = keyof KafkaServer['apis'];
 export type RequestOf<A extends ApiName> = Parameters<KafkaServer['apis'][A]>[0];
 export type ResponseOf<A extends ApiName> = Awaited<ReturnType<KafkaServer['apis'][A]>>;
 
-function eachPartition<P, R>({ topics }: Topics<P>, respond: (topic: string, partition: P) => R): Topics<R>['topics'] {
+function eachPartition<P, R>(
+  { topics }: { readonly topics: readonly Topic<P>[] },
+  respond: (topic: string, partition: P) => R,
+): Topic<R>[] {
   return topics.map(({ name, partitions }) => ({ name, partitions: partitions.map((each) => respond(name, each)) }));
 }
