@@ -13,7 +13,6 @@ import {
   Kafka,
   logLevel,
   type Producer,
-  type SASLOptions,
   type Transaction,
 } from 'kafkajs';
 import type { TopicPartition } from '../history/history.ts';
@@ -33,7 +32,6 @@ import type {
   TransactionalSettings,
 } from './driver.ts';
 import { type Refusal, refusal } from './error-answer.ts';
-import type { ForeignSecurity } from './foreign-security.ts';
 import { HandedOver } from './handed-over.ts';
 import { clientVersion } from './versions.ts';
 
@@ -47,13 +45,11 @@ const COMPRESSION = {
   zstd: CompressionTypes.ZSTD,
 } as const;
 
-export function kafkajsDriver(bootstrap: string, { tls, login }: ForeignSecurity = {}): ClientDriver {
+export function kafkajsDriver(bootstrap: string): ClientDriver {
   const kafka = new Kafka({
     clientId: 'mqlab',
     brokers: bootstrap.split(','),
     logLevel: logLevel.NOTHING,
-    ...(tls === undefined ? {} : { ssl: tls }),
-    ...(login === undefined ? {} : { sasl: { ...login, mechanism: login.mechanism.toLowerCase() } as SASLOptions }),
   });
   return {
     name: 'kafkajs',

@@ -31,7 +31,6 @@ import type {
   TransactionalSettings,
 } from './driver.ts';
 import { type Refusal, refusal } from './error-answer.ts';
-import type { ForeignSecurity } from './foreign-security.ts';
 import { clientVersion } from './versions.ts';
 
 type Stream = MessagesStream<string, string, string, string>;
@@ -39,12 +38,10 @@ const EARLIEST = -2n;
 const LATEST = -1n;
 const RECORDS_MAX_DEFAULT = 500;
 
-export function platformaticDriver(bootstrap: string, { tls, login }: ForeignSecurity = {}): ClientDriver {
+export function platformaticDriver(bootstrap: string): ClientDriver {
   const base: Base = {
     clientId: 'mqlab',
     bootstrapBrokers: bootstrap.split(','),
-    ...(tls === undefined ? {} : { tls }),
-    ...(login === undefined ? {} : { sasl: { ...login, mechanism: login.mechanism as 'PLAIN' } }),
   };
   return {
     name: 'platformatic',
@@ -73,8 +70,6 @@ export function platformaticDriver(bootstrap: string, { tls, login }: ForeignSec
 interface Base {
   readonly clientId: string;
   readonly bootstrapBrokers: string[];
-  readonly tls?: NonNullable<ForeignSecurity['tls']>;
-  readonly sasl?: { readonly mechanism: 'PLAIN'; readonly username: string; readonly password: string };
 }
 
 /** Finds the broker's error anywhere inside the thrown value. */
