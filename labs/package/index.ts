@@ -29,6 +29,7 @@ export type { ProducerOptions } from '@mqlab/core/client/producer/producer.ts';
 export type { DeliveryCallback, ProducerRecord, RecordMetadata } from '@mqlab/core/client/producer/record.ts';
 export {
   type Deserializer,
+  jsonDeserializer,
   jsonSerializer,
   type Serializer,
   stringDeserializer,

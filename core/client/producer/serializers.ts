@@ -24,3 +24,5 @@ export const jsonSerializer: Serializer<unknown> = (_topic, data) => Buffer.from
 export const bytesDeserializer: Deserializer<Buffer> = (_topic, data) => data;
 /** Decodes UTF-8. */
 export const stringDeserializer: Deserializer<string> = (_topic, data) => data.toString('utf8');
+/** Parses UTF-8 JSON. */
+export const jsonDeserializer: Deserializer<unknown> = (_topic, data) => JSON.parse(data.toString('utf8'));
