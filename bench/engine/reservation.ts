@@ -62,7 +62,7 @@ export class Reservation {
       this.#names.set(key, topic.topic);
       return topic;
     });
-    for (let next = 0; next < missing.length; ) {
+    for (let next = 0; next < missing.length;) {
       const first = next;
       for (let partitions = 0; next < missing.length && partitions < PARTITIONS_PER_REQUEST; next++)
         partitions += missing[next]!.partitions;

@@ -66,7 +66,7 @@ function* storedBatches(log: Log, from: number, until: number): Generator<Record
     const { file, position, length } = read.slice;
     const bytes = Buffer.allocUnsafe(length);
     file.readInto(bytes, position);
-    for (let start = 0; start < length; ) {
+    for (let start = 0; start < length;) {
       const batch = new RecordBatch(bytes, start);
       yield batch;
       start += batch.bytes;

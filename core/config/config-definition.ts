@@ -23,8 +23,7 @@ export interface ConfigDefinition {
 
 export type ConfigValue = boolean | number | string | readonly string[];
 export type ParsedConfig =
-  | { readonly ok: true; readonly value: ConfigValue }
-  | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly value: ConfigValue } | { readonly ok: false; readonly message: string };
 
 const BOUNDS: Readonly<Partial<Record<ConfigType, readonly [number, number]>>> = {
   short: [-32768, 32767],

@@ -83,10 +83,7 @@ interface Matchers<Broker = number> {
 }
 
 type PlainAction =
-  | { action: 'delay'; ms: number }
-  | { action: 'hold' }
-  | { action: 'drop-request' }
-  | { action: 'disconnect' };
+  { action: 'delay'; ms: number } | { action: 'hold' } | { action: 'drop-request' } | { action: 'disconnect' };
 
 /**
  * A rule as users write it. A request matches if it satisfies every matcher that is present. The first `skip` matches

@@ -311,14 +311,7 @@ test('LeaveGroup removes a classic member from a consumer group only if the log 
 });
 
 type Event =
-  | 'commit'
-  | 'transactional'
-  | 'marker'
-  | 'committed'
-  | 'refuse'
-  | 'take'
-  | 'pass'
-  | { readonly moves: number };
+  'commit' | 'transactional' | 'marker' | 'committed' | 'refuse' | 'take' | 'pass' | { readonly moves: number };
 const events = fc.array(
   fc.oneof(
     { weight: 8, arbitrary: fc.constantFrom<Event>('commit', 'transactional', 'marker', 'committed', 'pass') },

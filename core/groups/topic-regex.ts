@@ -18,8 +18,7 @@ export interface TopicMatcher {
 }
 
 export type CompiledTopicRegex =
-  | { readonly matcher: TopicMatcher; readonly problem: null }
-  | { readonly matcher: null; readonly problem: string };
+  { readonly matcher: TopicMatcher; readonly problem: null } | { readonly matcher: null; readonly problem: string };
 
 export function compileTopicRegex(text: string): CompiledTopicRegex {
   if (text.length > CHARS_MAX || expandedSize(text) > INSTRUCTIONS_MAX) return TOO_LARGE;

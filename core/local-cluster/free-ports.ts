@@ -28,7 +28,7 @@ export function freePorts(count: number): Promise<number[]> {
 
 async function findPorts(count: number): Promise<number[]> {
   const ports: number[] = [];
-  for (let tried = 0; ports.length < count; ) {
+  for (let tried = 0; ports.length < count;) {
     const port = unused.shift();
     if (port === undefined) {
       if (tried++ === BLOCKS)

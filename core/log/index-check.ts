@@ -40,7 +40,7 @@ export function indexProblem(segment: IndexedSegment, abortedIndexBytes?: number
 
 function tailProblem({ reader, offsetIndex, timeIndex }: IndexedSegment): string | null {
   const { timestamp } = timeIndex.last();
-  for (let position = offsetIndex.lastPosition; position < reader.size; ) {
+  for (let position = offsetIndex.lastPosition; position < reader.size;) {
     const batch = headerAt(reader, position);
     if (batch === null) return `no complete batch at position ${position}`;
     if (batch.maxTimestamp > timestamp && !timeIndex.entries.isFull) {

@@ -103,7 +103,7 @@ async function eachChunk(
   visit: (chunk: Buffer) => boolean,
 ): Promise<boolean> {
   const limit = segment.size;
-  for (let at = position; at < limit; ) {
+  for (let at = position; at < limit;) {
     const chunk = readBatches(segment.file, at, limit);
     at += chunk.length;
     const written = pass.bytesWritten;
@@ -161,7 +161,7 @@ async function mapKeys(pass: Pass): Promise<OffsetMap> {
 async function countRecords(pass: Pass, segments: readonly Segment[]): Promise<number> {
   let records = 0;
   for (const segment of segments) {
-    for (let position = 0; position < segment.size; ) {
+    for (let position = 0; position < segment.size;) {
       let headers = 0;
       scanHeaders(segment.file, position, segment.size, (batch, at, bytes) => {
         if (!batch.isControl) records += batch.recordCount;

@@ -58,7 +58,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 function bytesFrom(log: Log, from = log.logStartOffset): Buffer {
   const parts: Buffer[] = [];
-  for (let offset = from; ; ) {
+  for (let offset = from; ;) {
     const read = log.read(offset, { maxBytes: 1e6, maxOffset: log.logEndOffset, minOneBatch: true });
     if (read.kind === 'rejected') throw new Error(read.message);
     if (read.slice === null) return Buffer.concat(parts);

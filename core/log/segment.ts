@@ -209,7 +209,7 @@ export class Segment implements HandleHolder {
   append(records: Buffer): void {
     let position = this.log.append([records]);
     this.isDirty = true;
-    for (let at = 0; at < records.length; ) {
+    for (let at = 0; at < records.length;) {
       const batch = new RecordBatch(records, at);
       const bytes = batchBytesAt(records, at);
       this.noteBatch(batch.lastOffset, batch.maxTimestamp, position, bytes);

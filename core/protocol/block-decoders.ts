@@ -57,7 +57,7 @@ export function decodeLz4(frame: Buffer): Buffer | null {
   const decoders = withInput(frame);
   if (decoders === null) return null;
   let to = 0;
-  for (let at = LZ4_HEADER_BYTES; at + SIZE_BYTES <= frame.length; ) {
+  for (let at = LZ4_HEADER_BYTES; at + SIZE_BYTES <= frame.length;) {
     const word = frame.readInt32LE(at);
     at += SIZE_BYTES;
     if (word === 0) return at === frame.length ? decoders.memory.subarray(0, to) : null;
@@ -86,7 +86,7 @@ export function decodeSnappy(input: Buffer): Buffer | null {
 
 function xerialBlocks(decoders: Decoders, input: Buffer): number {
   let to = 0;
-  for (let at = HEADER_BYTES; at < input.length && to !== REJECTED; ) {
+  for (let at = HEADER_BYTES; at < input.length && to !== REJECTED;) {
     const length = at + SIZE_BYTES <= input.length ? input.readInt32BE(at) : 0;
     at += SIZE_BYTES;
     if (length < 1 || at + length > input.length) return REJECTED;

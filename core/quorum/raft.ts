@@ -155,7 +155,7 @@ export class Raft {
     this.adoptVoters();
     this.handle(event);
     let polls = 0;
-    for (let before = null as Role | null; before !== this.role; ) {
+    for (let before = null as Role | null; before !== this.role;) {
       if (++polls > POLLS_MAX)
         throw new Error(`state transitions do not settle; now ${this.role.kind} in epoch ${this.epoch}`);
       before = this.role;

@@ -120,7 +120,7 @@ export function snapshotVoters(files: Files, path: string): VoterSet | null {
   const file = files.open(path, 'read');
   try {
     const start = Buffer.alloc(LOG_OVERHEAD_BYTES);
-    for (let position = 0; file.readInto(start, position) === start.length; ) {
+    for (let position = 0; file.readInto(start, position) === start.length;) {
       const bytes = batchBytesAt(start, 0);
       if (bytes <= start.length || position + bytes > file.size) break;
       const batch = readBatch(file, position, bytes);

@@ -43,7 +43,7 @@ test('a snapshot copied in chunks equals the original, and a chunk at the wrong 
   await world.settle(from.create(id, 99, values));
   const to = new Snapshots(world.process('b').ports.files, DIRECTORY);
   const { size } = from.piece(id, 0, 1)!;
-  for (let position = 0; position < size; ) {
+  for (let position = 0; position < size;) {
     const { bytes } = from.piece(id, position, 100_000)!;
     to.take(id, position, bytes);
     position += bytes.length;

@@ -26,7 +26,7 @@ export async function logIn(ask: Ask, login: SaslLogin): Promise<number> {
     throw new SaslError('the listener does not use SASL; set security.protocol to PLAINTEXT or SSL');
   }
   if (offered.errorCode !== ErrorCode.NONE) throw new SaslError(`SaslHandshake failed with error ${offered.errorCode}`);
-  for (let message: Buffer | null = exchange.first; ; ) {
+  for (let message: Buffer | null = exchange.first; ;) {
     const answer = await ask(SaslAuthenticate, { authBytes: message });
     if (answer.errorCode !== ErrorCode.NONE) {
       throw new SaslError(answer.errorMessage ?? `SaslAuthenticate failed with error ${answer.errorCode}`);

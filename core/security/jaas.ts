@@ -16,8 +16,7 @@ export interface JaasConfig {
 }
 
 export type ParsedJaas =
-  | { readonly ok: true; readonly config: JaasConfig }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly config: JaasConfig } | { readonly ok: false; readonly problem: string };
 
 export type ParsedJaasFile =
   | { readonly ok: true; readonly sections: ReadonlyMap<string, readonly JaasConfig[]> }
@@ -46,7 +45,7 @@ export function parseJaasFile(text: string): ParsedJaasFile {
   const tokens = tokensOf(text, FILE_TOKEN);
   if (tokens === null) return { ok: false, problem: UNCLOSED };
   const sections = new Map<string, JaasConfig[]>();
-  for (let at = 0; at < tokens.length; ) {
+  for (let at = 0; at < tokens.length;) {
     const section = `section ${sections.size + 1}`;
     const end = tokens.findIndex((token, index) => index > at && isMark(token, '}'));
     if (!isMark(tokens[at + 1], '{') || end < 0) return { ok: false, problem: `${section} is not NAME { … };` };

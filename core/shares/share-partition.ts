@@ -157,7 +157,7 @@ export class SharePartition {
       return this.acknowledgeRange(firstOffset, batch.lastOffset, acknowledgeTypes[0]!, nowMs, transition);
     }
     const typeOf = (offset: number): number => acknowledgeTypes[offset - batch.firstOffset]!;
-    for (let from = firstOffset; from <= batch.lastOffset; ) {
+    for (let from = firstOffset; from <= batch.lastOffset;) {
       let to = from;
       while (to < batch.lastOffset && typeOf(to + 1) === typeOf(from)) to++;
       const failed = this.acknowledgeRange(from, to, typeOf(from), nowMs, transition);

@@ -42,7 +42,7 @@ async function produce(
 
 async function read(consumer: TextConsumer, count: number): Promise<TextRecord[]> {
   const records: TextRecord[] = [];
-  for (let empty = 0; records.length < count && empty < 20; ) {
+  for (let empty = 0; records.length < count && empty < 20;) {
     const batch = await consumer.poll(1000);
     records.push(...batch);
     empty = batch.length === 0 ? empty + 1 : 0;

@@ -33,7 +33,7 @@ async function readAll(ports: Ports, topic: string, partitions: number, isolatio
   const all: TopicPartition[] = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }));
   consumer.assign(all);
   const values: string[] = [];
-  for (let empty = 0; empty < 2; ) {
+  for (let empty = 0; empty < 2;) {
     const records = await consumer.poll(600);
     empty = records.length === 0 ? empty + 1 : 0;
     values.push(...records.map((each) => each.value ?? ''));

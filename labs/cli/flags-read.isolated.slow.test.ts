@@ -224,7 +224,7 @@ function argsFor(
     return null;
   const given = (flag: Flag): string[] => (flag.required ? [flag.long!, VALUES[flag.long!] ?? '1'] : [flag.long!]);
   const companions: Flag[] = [];
-  for (let next: Flag | undefined = each; next !== undefined; ) {
+  for (let next: Flag | undefined = each; next !== undefined;) {
     const name: string | undefined = next.companions.find((one) => !isAction(one));
     next = flags.find(({ long }) => long === name);
     if (next === undefined || next === each || companions.includes(next)) break;
@@ -236,7 +236,7 @@ function argsFor(
   const excludes = (flag: Flag): boolean => flag.rivals.some((name) => own.some(({ long }) => long === name));
   const base: string[] = [];
   const complete = [...(BASES[path]?.[action?.long ?? '*'] ?? [])];
-  for (let at = 0; at < complete.length; ) {
+  for (let at = 0; at < complete.length;) {
     const flag = flags.find(({ long }) => long === complete[at])!;
     const taken = complete.slice(at, (at += flag.required ? 2 : 1));
     if (!excluded.has(flag.long!) && !excludes(flag)) base.push(...taken);

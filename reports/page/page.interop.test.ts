@@ -258,7 +258,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     await page.keyboard.press('Space');
     await page.click('.quiz.on [data-do=more]');
     const asked = new Set<string>();
-    for (await page.keyboard.press('3'); (await shown(page, '.quiz h1'))[0] !== titles('en')[1]; ) {
+    for (await page.keyboard.press('3'); (await shown(page, '.quiz h1'))[0] !== titles('en')[1];) {
       asked.add((await shown(page, '.quiz h1'))[0]!);
       await page.keyboard.press('Space');
       await page.keyboard.press('3');

@@ -79,7 +79,7 @@ export function peakRateOf(consumer: Consumer): number {
  * all have caught up, the result covers the longest partition.
  */
 export function progressAt(consumer: Consumer, seconds: number): number {
-  for (let progress = 0, left = seconds, behind = consumer; ; ) {
+  for (let progress = 0, left = seconds, behind = consumer; ;) {
     progress = Math.max(progress, left / sum(behind, ({ weight = 1, consumeRate }) => weight / consumeRate));
     const rest = behind.filter((load) => {
       const records = recordsUntil(load, seconds);
@@ -132,7 +132,7 @@ export function throttled(consumers: readonly Consumer[], limit: number): readon
     return { lag, produceRate, rate: lag && produceRate + lag / secondsOf(each), end: 0 };
   });
   const least = sum(consumers, lagOf) / spare;
-  for (let now = 0, behind = states.filter(({ lag }) => lag > 0); behind.length > 0; ) {
+  for (let now = 0, behind = states.filter(({ lag }) => lag > 0); behind.length > 0;) {
     const speed = Math.min(1, (spare + produceRateOf(behind)) / sum(behind, ({ rate }) => rate));
     for (const each of behind) each.end = now + drainSeconds(each.lag, each.rate * speed, each.produceRate);
     if (speed === 1) break;

@@ -33,8 +33,7 @@ export interface Recording<Result> {
 }
 
 export type Attempt<Result> =
-  | { readonly versions: Readonly<Record<string, string>>; readonly result: Result }
-  | { readonly unavailable: string };
+  { readonly versions: Readonly<Record<string, string>>; readonly result: Result } | { readonly unavailable: string };
 
 /** The export `recorder` of a lab's `record.ts`. */
 export interface LabRecorder<Result = unknown> {

@@ -31,7 +31,7 @@ export function readPayloadFile(payloadFile: string, payloadDelimiter: string | 
       `--payload-file ${payloadFile}: the file is in UTF-16. Save it as UTF-8, or give --payload-delimiter for binary records`,
     );
   const lines: Buffer[] = [];
-  for (let start = 0; start < bytes.length && lines.length < records; ) {
+  for (let start = 0; start < bytes.length && lines.length < records;) {
     const found = bytes.indexOf(delimiter, start);
     const end = found < 0 ? bytes.length : found;
     const isCrLf = payloadDelimiter === undefined && bytes[found - 1] === CARRIAGE_RETURN;

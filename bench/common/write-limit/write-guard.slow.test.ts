@@ -86,7 +86,7 @@ test('producers that never stop leave every disk and the total within the limit,
         () => new Producer(cluster.ports, { ...servers, ...config }, { admitBatch: admission(budget) }),
       );
       const errors = new Set<string>();
-      for (let sent = 0; errors.size === 0; ) {
+      for (let sent = 0; errors.size === 0;) {
         for (let end = sent + 40; sent < end; sent++) {
           const value = Buffer.alloc(load.recordBytes);
           noise(sent, Math.ceil(load.recordBytes * load.randomShare)).copy(value);

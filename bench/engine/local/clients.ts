@@ -112,7 +112,7 @@ export class Clients {
     for (let i = 0; i < count; i++) {
       const drawn = Math.random() * totals[totals.length - 1]!;
       let low = 0;
-      for (let high = totals.length - 1; low < high; ) {
+      for (let high = totals.length - 1; low < high;) {
         const middle = (low + high) >>> 1;
         if (totals[middle]! <= drawn) low = middle + 1;
         else high = middle;

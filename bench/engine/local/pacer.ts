@@ -59,7 +59,7 @@ export class Pacer {
     const [due, free] = [this.#unsentBy(nowMs + AHEAD_MS), freeSlots()];
     const count = Math.min(due, free, BURST_RECORDS_MAX);
     if (free < Math.min(due, BURST_RECORDS_MAX)) this.#heldMs = nowMs;
-    for (const end = this.#sent + count; this.#sent < end; ) {
+    for (const end = this.#sent + count; this.#sent < end;) {
       const dueMs = Math.min(nowMs, this.#dueMsOf(this.#sent));
       const together = dueMs + GROUP_MS >= nowMs ? Infinity : Math.max(1, this.#unsentBy(dueMs + GROUP_MS));
       const size = Math.min(together, end - this.#sent);

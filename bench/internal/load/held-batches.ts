@@ -36,7 +36,7 @@ export class HeldBatches {
    */
   append(batches: Buffer): number {
     const first = this.nextOffset;
-    for (let from = 0; from < batches.length; ) {
+    for (let from = 0; from < batches.length;) {
       const bytes = batchBytesAt(batches, from);
       if (bytes > this.regionBytes)
         throw new RangeError(`A batch of ${bytes} bytes exceeds the limit of ${this.regionBytes} bytes`);

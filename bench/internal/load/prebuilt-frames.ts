@@ -112,7 +112,7 @@ function talk(endpoint: Endpoint, begin: (socket: net.Socket) => (frameBytes: nu
   let left = 0;
   let onAnswer: (frameBytes: number) => unknown = () => {};
   const take = (length: number): boolean => {
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       if (sizeBytes < SIZE_BYTES) {
         sizeField[sizeBytes++] = buffer[at++]!;
         left = sizeBytes === SIZE_BYTES ? sizeField.readInt32BE(0) : 0;

@@ -96,7 +96,7 @@ async function roundTrips(bootstrap: string, name: string, measureMs: number): P
     const records = buildBatch({ records: [{ timestamp: Date.now(), key: null, value: Buffer.alloc(RECORD_BYTES) }] });
     const topicData = [{ name, topicId, partitionData: [{ index: 0, records }] }];
     const durations: number[] = [];
-    for (const endMs = performance.now() + measureMs; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + measureMs; performance.now() < endMs;) {
       const startMs = performance.now();
       const { responses } = await client.send(Produce, { acks: -1, timeoutMs: 30_000, topicData });
       durations.push(performance.now() - startMs);

@@ -43,8 +43,7 @@ export interface SpreadReport {
 }
 
 export type FromSpreadWorker =
-  | { readonly kind: 'window'; readonly isOpen: boolean }
-  | { readonly kind: 'report'; readonly report: SpreadReport };
+  { readonly kind: 'window'; readonly isOpen: boolean } | { readonly kind: 'report'; readonly report: SpreadReport };
 
 const port = parentPort!;
 const values = valuesOf(randomTextPayload(RECORD_BYTES, 1));

@@ -28,7 +28,7 @@ export class SliceBatches implements Iterable<LogBatch> {
   }
 
   *[Symbol.iterator](): Generator<LogBatch> {
-    for (let position = 0; position + BATCH_HEADER_BYTES <= this.slice.length; ) {
+    for (let position = 0; position + BATCH_HEADER_BYTES <= this.slice.length;) {
       const batch = this.headerAt(position);
       const { baseOffset, lastOffset, bytes } = batch;
       const seen = { baseOffset, lastOffset, bytes, position, isAborted: this.isAborted(batch) };

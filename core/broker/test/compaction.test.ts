@@ -66,7 +66,7 @@ async function produce(client: RpcClient, topic: string, records: readonly Recor
 /** Every batch of partition 0 from `from` on. */
 async function batchesFrom(client: RpcClient, topic: string, from: number): Promise<RecordBatch[]> {
   const found: RecordBatch[] = [];
-  for (let offset = from; ; ) {
+  for (let offset = from; ;) {
     const partitions = [{ partition: 0, fetchOffset: offset, partitionMaxBytes: 5_000_000 }];
     const fetchRequest = { maxWaitMs: 0, minBytes: 0, topics: [{ topic, partitions }], forgottenTopicsData: [] };
     const { responses } = await client.send(Fetch, fetchRequest, BY_TOPIC_NAME);

@@ -66,7 +66,7 @@ export class FollowedTopics {
   }
 
   async #existing(deadlineMs: number): Promise<TopicPartition[]> {
-    for (let isTold = false; ; ) {
+    for (let isTold = false; ;) {
       const partitions = await this.#look();
       if (partitions.length > 0 || this.#wanted instanceof RegExp) return partitions;
       const leftMs = deadlineMs - performance.now();

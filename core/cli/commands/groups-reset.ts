@@ -32,8 +32,7 @@ interface FileLine extends TopicPartition {
 }
 
 export type ResetPlan =
-  | Exclude<ResetTarget, { readonly kind: 'each' }>
-  | { readonly kind: 'file'; readonly lines: readonly FileLine[] };
+  Exclude<ResetTarget, { readonly kind: 'each' }> | { readonly kind: 'file'; readonly lines: readonly FileLine[] };
 
 export function resetPlanOf(options: ResetFlags): ResetPlan {
   const plan = kindOf(options);

@@ -43,7 +43,7 @@ export function* batchesOfFile(
   const file = openUserFile(path);
   try {
     const { size } = file;
-    for (let position = 0; position < size; ) {
+    for (let position = 0; position < size;) {
       const left = size - position;
       const header = file.read(position, BATCH_HEADER_BYTES);
       if (header.length < BATCH_HEADER_BYTES)

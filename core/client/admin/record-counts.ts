@@ -205,7 +205,7 @@ export async function sampleKeys(
   let [end, firstRecordOffset] = [until, count.firstRecordOffset];
   let [storedBytes, storedFrom, storedUntil] = [0, from, from + 1];
   try {
-    for (let hasMore = true; hasMore && fetched.nextOffset < end; ) {
+    for (let hasMore = true; hasMore && fetched.nextOffset < end;) {
       const batches: BatchView[] = [];
       hasMore = fetched.takeBatches(batches, 1);
       for (const batch of batches) {

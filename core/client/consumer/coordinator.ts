@@ -52,8 +52,7 @@ export interface Joined {
 }
 
 type JoinStep =
-  | { readonly kind: 'joined'; readonly joined: Joined }
-  | { readonly kind: 'again'; readonly delayMs: number };
+  { readonly kind: 'joined'; readonly joined: Joined } | { readonly kind: 'again'; readonly delayMs: number };
 
 export class GroupCoordinator implements Membership {
   readonly groupId: string;

@@ -5,8 +5,7 @@ import { javaDurationMs } from '../../support/java-duration.ts';
  * days, hours, minutes and seconds, each with an optional sign.
  */
 export type ResetPolicy =
-  | { readonly kind: 'earliest' | 'latest' | 'none' }
-  | { readonly kind: 'by-duration'; readonly durationMs: number };
+  { readonly kind: 'earliest' | 'latest' | 'none' } | { readonly kind: 'by-duration'; readonly durationMs: number };
 
 const PREFIX = 'by_duration:';
 

@@ -67,7 +67,7 @@ function spread(
   for (const each of partitions) {
     const others = holders.get(keyOf(each))!;
     // A partition that all of them already have stays below its sharing.
-    for (let refused = 0; others.size < sharing && refused < unfilled.length; ) {
+    for (let refused = 0; others.size < sharing && refused < unfilled.length;) {
       next %= unfilled.length;
       const member = unfilled[next]!;
       if (others.has(member)) {

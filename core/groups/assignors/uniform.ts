@@ -112,7 +112,7 @@ function heterogeneous(spec: AssignmentSpec) {
     subscribers.get(topicId)!.reduce((least, each) => (loads.get(each)! < loads.get(least)! ? each : least));
   const byChoice = [...subscribers.keys()].sort((a, b) => subscribers.get(a)!.length - subscribers.get(b)!.length);
   for (const each of free(byChoice, spec, taken)) give(leastLoaded(each[0]), each);
-  for (let isMoving = true; isMoving; ) {
+  for (let isMoving = true; isMoving;) {
     isMoving = false;
     for (const [topicId, partitions] of owners) {
       for (const [partition, owner] of partitions) {

@@ -41,7 +41,7 @@ export function withSmallWindow(bytes: Uint8Array): Uint8Array {
   const descriptor = bytes[DESCRIPTOR_AT] ?? NO_PLAIN_WINDOW;
   if (MAGIC.some((byte, at) => bytes[at] !== byte) || (descriptor & NO_PLAIN_WINDOW) !== 0) return bytes;
   let blocks = 0;
-  for (let at = WINDOW_AT + 1 + CONTENT_SIZE_BYTES[descriptor >> 6]!, isLast = false; !isLast; ) {
+  for (let at = WINDOW_AT + 1 + CONTENT_SIZE_BYTES[descriptor >> 6]!, isLast = false; !isLast;) {
     if (at + BLOCK_HEADER_BYTES > bytes.length) return bytes;
     const header = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16);
     const size = header >> 3;

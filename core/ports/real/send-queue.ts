@@ -236,7 +236,7 @@ export class SendQueue {
 
   /** Moves the next bytes of the queue into `target`. Returns false if a file cannot be read. */
   #fill(target: Buffer): boolean {
-    for (let at = 0; at < target.length; ) {
+    for (let at = 0; at < target.length;) {
       const item = this.#items[this.#head]!;
       const length = Math.min(isSlice(item) ? item.remaining : item.byteLength, target.length - at);
       if (isSlice(item)) {

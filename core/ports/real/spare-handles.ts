@@ -39,7 +39,7 @@ export function withHandle<T>(action: () => T): T {
 
 function again<T>(action: () => T, first: unknown): T {
   let error = first;
-  for (let pauses = 0; isWorthAnotherTry(error); ) {
+  for (let pauses = 0; isWorthAnotherTry(error);) {
     const spare = spares.pop();
     if (spare !== undefined) {
       fs.closeSync(spare);

@@ -71,7 +71,7 @@ export class TimerQueue {
   /** Puts the timer at `from`, and moves it up or down to its position. */
   #place(timer: QueuedTimer, from: number): void {
     const heap = this.#heap;
-    for (let index = from; ; ) {
+    for (let index = from; ;) {
       heap[index] = timer;
       timer.index = index;
       let next = (index - 1) >> 1;

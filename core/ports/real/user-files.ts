@@ -110,7 +110,7 @@ function readToEnd(path: string | URL, kind: FileKind): Buffer {
     checkBytes(path, size, kind);
     // A pipe has no size, and a file may grow.
     let buffer = Buffer.allocUnsafe(size + CHUNK_BYTES);
-    for (let bytes = 0; ; ) {
+    for (let bytes = 0; ;) {
       if (bytes === buffer.length) buffer = Buffer.concat([buffer], 2 * bytes);
       const count = readSync(fd, buffer, bytes, buffer.length - bytes, null);
       if (count === 0) return buffer.subarray(0, bytes);

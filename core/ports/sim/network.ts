@@ -57,10 +57,7 @@ export interface NetworkEvent {
 
 /** `drop-connection-before` breaks the connection before the bytes arrive, and `drop-connection-after` just after. */
 export type NetworkVerdict =
-  | 'deliver'
-  | 'drop-connection-before'
-  | 'drop-connection-after'
-  | { readonly delayMs: number };
+  'deliver' | 'drop-connection-before' | 'drop-connection-after' | { readonly delayMs: number };
 
 export type NetworkInterceptor = (event: NetworkEvent) => NetworkVerdict;
 

@@ -347,7 +347,7 @@ export class SimQuorum {
   private logOf(quorum: MetadataQuorum): Map<number, string> {
     const log = quorum.log;
     const held = new Map<number, string>();
-    for (let offset = log.startOffset; offset < log.endOffset; ) {
+    for (let offset = log.startOffset; offset < log.endOffset;) {
       const before = offset;
       for (const batch of batchesIn(log.read(offset))) {
         if (!batch.isControl)

@@ -34,7 +34,7 @@ function modulesOf(directory: string): Arrows {
 /** Repeatedly removes the modules without imports. The rest are in a cycle or depend on one. */
 function cyclic(arrows: Arrows): string[] {
   const left = new Map([...arrows].map(([module, known]) => [module, new Set(known)]));
-  for (let isChanged = true; isChanged; ) {
+  for (let isChanged = true; isChanged;) {
     isChanged = false;
     for (const [module, known] of left) {
       for (const each of known) if (!left.has(each)) known.delete(each);

@@ -191,7 +191,7 @@ describe('malformed network input', () => {
     }
     // Data sent before the disconnect may still arrive, so wait until the log stops growing.
     let settled = -2;
-    for (let now = -1; now !== settled; ) {
+    for (let now = -1; now !== settled;) {
       settled = now;
       await sleep(300);
       now = (await fetch(admin, name, 0)).highWatermark;

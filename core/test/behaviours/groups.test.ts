@@ -162,7 +162,7 @@ describe('classic groups', () => {
       members.map(async (at, i) => {
         await sleep(i * 7);
         let memberId = '';
-        for (const deadline = Date.now() + 20_000; !isSettled() && Date.now() < deadline; ) {
+        for (const deadline = Date.now() + 20_000; !isSettled() && Date.now() < deadline;) {
           const joined = await at.request(JoinGroup, 9, joinBody(groupId, memberId));
           codes.push(joined.errorCode);
           memberId = joined.memberId;

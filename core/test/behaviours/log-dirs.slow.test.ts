@@ -131,7 +131,7 @@ describe.skipIf(!owned)('log dirs', () => {
     }
     const values = async () => {
       const seen: string[] = [];
-      for (let offset = 0; offset < count; ) {
+      for (let offset = 0; offset < count;) {
         const { errorCode, records } = await fetch(wire, 'moving', offset);
         expect(errorCode).toBe(0);
         for (const batch of batchesIn(records!)) {

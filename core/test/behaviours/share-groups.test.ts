@@ -108,7 +108,7 @@ class Member {
 
   /** Retries until records arrive, because a share partition returns none while it loads. */
   async acquireSome(options: FetchOptions = {}): Promise<number[][]> {
-    for (const endMs = Date.now() + 10_000; ; ) {
+    for (const endMs = Date.now() + 10_000; ;) {
       const ranges = await this.acquire({ maxWaitMs: 500, ...options });
       if (ranges.length > 0 || Date.now() > endMs) return ranges;
     }

@@ -92,7 +92,7 @@ export class Wire {
 
   /** The next frame, without its size. Rejects with `ConnectionClosed` when the broker closes instead. */
   async frame(): Promise<Buffer> {
-    for (const deadline = Date.now() + responseMsMax; ; ) {
+    for (const deadline = Date.now() + responseMsMax; ;) {
       if (this.#receivedBytes >= 4) {
         if (this.#chunks[0]!.length < 4) this.#join();
         const end = 4 + this.#chunks[0]!.readInt32BE(0);

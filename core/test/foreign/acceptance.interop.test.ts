@@ -83,7 +83,7 @@ function batches(records: readonly FlightRecord[]): { codec: Codec; batch: reado
 /** Resends until the batch is acknowledged, because the client gives up before the broker has restarted. */
 async function acknowledged(what: string, send: () => Promise<void>): Promise<void> {
   let last: unknown;
-  for (const deadline = Date.now() + deliverMsMax; Date.now() < deadline; ) {
+  for (const deadline = Date.now() + deliverMsMax; Date.now() < deadline;) {
     try {
       return await send();
     } catch (error) {

@@ -136,7 +136,7 @@ function rangeOf({ request }: AnyApi): string {
 /** 0, 1, 2, 5 → `0–2 5`. */
 export function ranges(versions: readonly number[]): string {
   const out: string[] = [];
-  for (let from = 0; from < versions.length; ) {
+  for (let from = 0; from < versions.length;) {
     let to = from;
     while (versions[to + 1] === versions[to]! + 1) to++;
     out.push(to === from ? `${versions[from]}` : `${versions[from]}–${versions[to]}`);

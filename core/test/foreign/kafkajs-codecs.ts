@@ -50,7 +50,7 @@ function xerial(bytes: Buffer): Buffer {
 function unxerial(bytes: Buffer): Buffer {
   if (!bytes.subarray(0, xerialMagic.length).equals(xerialMagic)) return uncompressSync(bytes) as Buffer;
   const parts: Buffer[] = [];
-  for (let at = xerialHeaderBytes; at < bytes.length; ) {
+  for (let at = xerialHeaderBytes; at < bytes.length;) {
     const length = bytes.readInt32BE(at);
     parts.push(uncompressSync(bytes.subarray(at + 4, at + 4 + length)) as Buffer);
     at += 4 + length;

@@ -140,7 +140,7 @@ describe.skipIf(missing !== undefined)('share groups', () => {
     await broker.kill();
     await broker.restart();
     const counts = new Map<number, number>();
-    for (const endMs = Date.now() + 40_000; done.size < 15 && Date.now() < endMs; ) {
+    for (const endMs = Date.now() + 40_000; done.size < 15 && Date.now() < endMs;) {
       const records = await member.poll(1000).catch(() => []);
       for (const { offset, deliveryCount } of records) {
         expect(done.has(offset), `${offset} was acknowledged`).toBe(false);

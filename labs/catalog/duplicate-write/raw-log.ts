@@ -76,7 +76,7 @@ export class RawLog {
     const versionMax = fromLeader ? LEADER_FETCH_VERSION_MAX : FETCH_VERSION_MAX;
     const stored: StoredBatch[] = [];
     for (let partition = 0; partition < this.#partitions; partition++) {
-      for (let fetchOffset = 0; ; ) {
+      for (let fetchOffset = 0; ;) {
         const found = await this.#ask((client) => this.#fetch(client, partition, fetchOffset, versionMax), []);
         const last = found.at(-1);
         if (last === undefined) break;

@@ -53,7 +53,7 @@ export async function openKafka(
       consumer.seekToBeginning();
       const end = (await consumer.endOffsets([at])).get(`${TOPIC}-0`)!;
       const values: string[] = [];
-      for (let next = 0; next < end; )
+      for (let next = 0; next < end;)
         for (const { offset, value } of await consumer.poll(POLL_MS)) {
           values.push(value!);
           next = offset + 1;

@@ -107,7 +107,7 @@ async function receive(client: AppProcess, topic: string, attempt: Attempt, reco
   });
   consumer.assign([{ topic, partition: 0 }]);
   const values: Buffer[] = [];
-  for (let isLast = false; !isLast && values.length < recordsMax; ) {
+  for (let isLast = false; !isLast && values.length < recordsMax;) {
     const [record] = await pollOnce(consumer);
     if (record === undefined) break;
     values.push(record.value!);

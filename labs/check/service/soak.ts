@@ -19,7 +19,7 @@ export async function soak(
   round: (changes: Partial<Settings>, ms: number) => Promise<ServiceResult>,
 ): Promise<ServiceResult> {
   let result = first;
-  for (let leftMs = settings.soakMs; leftMs > 0 && result.verdict === 'pass'; ) {
+  for (let leftMs = settings.soakMs; leftMs > 0 && result.verdict === 'pass';) {
     const ms = leftMs / Math.ceil(leftMs / SOAK_ROUND_MS);
     const endMs = CLOCK.now() + leftMs;
     const { faults } = result;

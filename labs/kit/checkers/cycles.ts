@@ -122,7 +122,7 @@ function components(edges: Graph['edges'], count: number): number[][] {
       if (parent !== undefined) low[parent] = Math.min(low[parent]!, low[vertex]!);
       if (low[vertex] !== order[vertex]) continue;
       const component: number[] = [];
-      for (let member = -1; member !== vertex; ) {
+      for (let member = -1; member !== vertex;) {
         member = stack.pop()!;
         onStack[member] = 0;
         component.push(member);

@@ -80,7 +80,7 @@ export async function shrink<Plan>(options: ShrinkOptions<Plan>): Promise<Shrunk
   const details = await fc.check(property, { seed: generatorSeed(options.planSeed), numRuns: 1 });
   if (!details.failed) return null;
   let plan = details.counterexample![0];
-  for (let isSmaller = true; isSmaller; ) {
+  for (let isSmaller = true; isSmaller;) {
     isSmaller = false;
     for (const candidate of (options.smaller ?? smallerPlans)(plan) as Iterable<Plan>) {
       if (runs >= runsMax) return { plan, runs, isBounded: true };

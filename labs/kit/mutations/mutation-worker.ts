@@ -23,8 +23,7 @@ export interface MutationRun {
 }
 
 export type MutationMessage =
-  | { readonly kind: 'run'; readonly run: MutationRun }
-  | { readonly kind: 'end'; readonly isLoaded: boolean };
+  { readonly kind: 'run'; readonly run: MutationRun } | { readonly kind: 'end'; readonly isLoaded: boolean };
 
 // No broker code has been loaded yet.
 const { mutation, task, from, until } = workerData as MutationJob;

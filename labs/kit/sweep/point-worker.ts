@@ -9,8 +9,7 @@ export interface PointTask extends PointSettings {
 
 /** An error that Piscina passes on loses its name, which decides the exit code. */
 export type PointReply =
-  | { readonly readings: Readings }
-  | { readonly error: Pick<Error, 'name' | 'message' | 'stack'> };
+  { readonly readings: Readings } | { readonly error: Pick<Error, 'name' | 'message' | 'stack'> };
 
 export default async function measure({ lab, ...settings }: PointTask): Promise<PointReply> {
   try {

@@ -52,7 +52,7 @@ export class LocalDisk {
     }
     const file = openSync(join(this.#folder, BALLAST), 'a');
     try {
-      for (let bytes = CHUNK_BYTES; bytes >= 1; ) {
+      for (let bytes = CHUNK_BYTES; bytes >= 1;) {
         try {
           if (writeSync(file, Buffer.alloc(bytes)) < bytes) bytes = Math.floor(bytes / 2);
         } catch (error) {

@@ -123,7 +123,7 @@ export class ConsumerApp {
 
   async #pay(ports: Ports, { partition, key, value }: SeenRecord, generation: number): Promise<void> {
     const payment: Payment = { by: this.name, generation, partition, key, value };
-    for (let refusals = 0; ; ) {
+    for (let refusals = 0; ;) {
       try {
         await call(ports, { host: DATABASE, answerMsMax: ANSWER_MS_MAX }, 'pay', payment);
         break;

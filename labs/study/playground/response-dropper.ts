@@ -60,7 +60,7 @@ export class ResponseDropper {
 
 /** Splits sent data into frames. The data is assumed to start at a frame boundary. */
 export function* framesOf(data: Buffer): Generator<Buffer> {
-  for (let at = 0; at + REQUEST_CORRELATION_OFFSET <= data.length; ) {
+  for (let at = 0; at + REQUEST_CORRELATION_OFFSET <= data.length;) {
     const end = at + 4 + data.readInt32BE(at);
     if (end <= at) return;
     yield data.subarray(at);

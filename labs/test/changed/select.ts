@@ -90,7 +90,7 @@ export class TestSelector {
     const reached = new Map([[test, test]]);
     const commands = new Set<string>();
     const openTables = new Set<string>();
-    for (let size = 0; size < reached.size; ) {
+    for (let size = 0; size < reached.size;) {
       size = reached.size;
       for (const from of reached.keys()) {
         const uses = this.#uses.get(from);

@@ -39,7 +39,7 @@ export class JsonReader {
     for (const line of lines) {
       const place = { file: this.#file, line: ++this.#line };
       // A response ends without a line break, so the next output continues its line.
-      for (let rest = line; rest.trim() !== ''; ) rest = this.#consume(rest, place);
+      for (let rest = line; rest.trim() !== '';) rest = this.#consume(rest, place);
     }
   }
 

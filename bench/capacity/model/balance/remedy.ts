@@ -27,9 +27,7 @@ interface Oversized {
 }
 
 export type Remedy =
-  | Rebalance
-  | Oversized
-  | { readonly action: 'restart-brokers' | 'await-reassignment' | 'not-found' };
+  Rebalance | Oversized | { readonly action: 'restart-brokers' | 'await-reassignment' | 'not-found' };
 
 /** A broker within this factor of an even spread is left alone. */
 const TOLERANCE = 1.05;

@@ -47,7 +47,7 @@ const deserializers = {
 };
 const consumer = new Consumer(realPorts(), { 'bootstrap.servers': bootstrap, 'auto.offset.reset': 'earliest' });
 consumer.assign(Object.keys(counts).map((topic) => ({ topic, partition: 0 })));
-for (let left = Object.values(counts).reduce((a, b) => a + b); left > 0; ) {
+for (let left = Object.values(counts).reduce((a, b) => a + b); left > 0;) {
   for (const { topic, value } of await consumer.poll(1000)) {
     const message = await deserializers[topic].deserialize(topic, Buffer.from(value));
     console.log(topic, JSON.stringify(topic === 'protobuf' ? buf.toJson(Order, message) : message));

@@ -59,7 +59,7 @@ export async function untilNoLag(
   { topic, group }: { readonly topic: string; readonly group: string },
 ): Promise<void> {
   let waitMs = how.checkMs;
-  for (let ends = await how.admin.offsets(topic); ; ) {
+  for (let ends = await how.admin.offsets(topic); ;) {
     if ((await lagBehind(how.admin, group, topic, ends)) > 0) {
       await how.wait(waitMs);
       waitMs = Math.min(2 * waitMs, CHECKS_APART_MAX * how.checkMs);

@@ -134,7 +134,7 @@ function startGroups(target: Target, run: DrainRun, handle: (record: PolledRecor
 }
 
 async function untilProcessed({ clock }: Target, traffic: Traffic): Promise<void> {
-  for (let silentMs = 0; traffic.lag > 0 && silentMs < SILENCE_MS; ) {
+  for (let silentMs = 0; traffic.lag > 0 && silentMs < SILENCE_MS;) {
     const { lag } = traffic;
     await sleep(clock, CHECK_MS);
     silentMs = traffic.lag === lag ? silentMs + CHECK_MS : 0;

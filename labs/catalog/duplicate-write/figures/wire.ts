@@ -64,7 +64,7 @@ export class Wire {
     const { from, to, side, connectionId } = event;
     const isLost = side === 'server' && app !== null && this.#isLost(app);
     const data = event.data();
-    for (let at = 0; at + SIZE_BYTES <= data.length; ) {
+    for (let at = 0; at + SIZE_BYTES <= data.length;) {
       const bytes = data.readInt32BE(at);
       const frame = data.subarray(at + SIZE_BYTES, at + SIZE_BYTES + bytes);
       at += SIZE_BYTES + bytes;

@@ -8,7 +8,7 @@ const AGAIN_MS = 1_000;
 export async function block({ consumer, work, wait }: Application): Promise<never> {
   for (;;) {
     for (const message of await consumer.poll(POLL_MS)) {
-      for (let isDone = false; !isDone; ) {
+      for (let isDone = false; !isDone;) {
         try {
           await work(message);
           isDone = true;

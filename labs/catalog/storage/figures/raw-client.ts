@@ -65,7 +65,7 @@ export class RawClient {
 
   #take(buffer: Buffer, count: number): void {
     this.bytes += count;
-    for (let at = 0; at < count; ) {
+    for (let at = 0; at < count;) {
       if (this.#left > 0) {
         const taken = Math.min(this.#left, count - at);
         this.#left -= taken;

@@ -65,7 +65,7 @@ async function newestRecords(
     for (const { at, start, end } of unread) consumer.seek(at, Math.max(start, end - RECORDS_PER_PARTITION));
 
     const records: ConsumerRecord[] = [];
-    for (const deadline = Date.now() + WAIT_MS_MAX; unread.length > 0 && Date.now() < deadline; ) {
+    for (const deadline = Date.now() + WAIT_MS_MAX; unread.length > 0 && Date.now() < deadline;) {
       records.push(...(await consumer.poll(200)).filter(({ value }) => value !== null));
       const positions = await Promise.all(unread.map(({ at }) => consumer.position(at)));
       const isRead = ({ end }: { end: number }, index: number): boolean => positions[index]! >= end;

@@ -24,7 +24,7 @@ const STORED = 0;
 /** @throws If the file is not a zip file. */
 export function* entriesOf(file: OpenFile): Generator<ZipEntry> {
   const { directory, shift } = directoryOf(file);
-  for (let at = 0; at < directory.length; ) {
+  for (let at = 0; at < directory.length;) {
     const entry = directory.subarray(at);
     if (entry.readUInt32LE(0) !== ENTRY_SIGNATURE) throw new Error('invalid central directory');
     const nameEnd = ENTRY_BYTES + entry.readUInt16LE(28);

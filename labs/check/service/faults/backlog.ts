@@ -17,7 +17,7 @@ async function grow(scene: Scene): Promise<void> {
   const { rig, profile } = scene;
   // The estimate of the run without faults is too high, so a size that it allows needs no pilot.
   const allowed = backlogSizeOf(scene, messageMsOf(profile));
-  for (let size = allowed >= FULL || rig.settings.backlog ? allowed : pilotSizeOf(scene); ; ) {
+  for (let size = allowed >= FULL || rig.settings.backlog ? allowed : pilotSizeOf(scene); ;) {
     profile.backlogSize = size;
     if (size >= FULL) rig.clock.after(REACTION_MS, () => (profile.isSized = true));
     const drained = await drain(scene, size);

@@ -100,7 +100,7 @@ export function retrySizeOf({ profile }: Scene, { size, ms, pauseMs }: Drain): n
 
 /** For a fault that runs without `backlog`. The time of a small batch is mostly fixed delays. */
 export async function measurePace(scene: Scene): Promise<void> {
-  for (let size = pilotSizeOf(scene); size > 0; ) {
+  for (let size = pilotSizeOf(scene); size > 0;) {
     const drained = await drain(scene, size);
     size = drained === null ? 0 : retrySizeOf(scene, drained);
   }

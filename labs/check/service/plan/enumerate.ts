@@ -108,7 +108,7 @@ export function enumerate(search: Search): Enumeration {
 /** New plans for each service in turn, until the clock reaches `untilMs`. */
 export function* soakFaults(search: Search, untilMs: number): Generator<Fault> {
   const { rig } = search;
-  for (let isFirst = true; ; ) {
+  for (let isFirst = true; ;) {
     for (const stretch of SOAK_STRETCHES) {
       const seed = DEFAULT_SEED + 1 + rig.machine.random.integer(SEED_MAX - DEFAULT_SEED - 1);
       const plans = activeServicesOf(search).flatMap((name) =>

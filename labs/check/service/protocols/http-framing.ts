@@ -52,7 +52,7 @@ export function readBody(bytes: Buffer, start: number, head: Head): { content: B
 
 export function readChunks(bytes: Buffer, start: number): { content: Buffer; end: number } | null {
   const chunks: Buffer[] = [];
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     const chunk = readChunkHead(bytes, at);
     if (chunk === null) return null;
     if (chunk.size === 0) return { content: Buffer.concat(chunks), end: chunk.end };

@@ -169,7 +169,7 @@ function headerDecoder(): (block: Buffer) => [string, string][] {
 
 function readFrame(bytes: Buffer): Frame | null {
   const parts: Buffer[] = [];
-  for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
+  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
     const end = at + HEADER_BYTES + checkedSize(bytes.readUIntBE(at, 3));
     if (end > bytes.length) break;
     const [type, flags] = [bytes[at + 3]!, bytes[at + 4]!];

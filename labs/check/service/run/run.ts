@@ -199,7 +199,7 @@ async function probe(search: Search, injection: Injection, patience: Patience): 
   const { rig, feed } = search;
   // The first round may have waited for a timer of the service.
   let beganMs: number | undefined;
-  for (let batch = feed.createRound(); ; ) {
+  for (let batch = feed.createRound(); ;) {
     feed.give(batch);
     const settle = async (usual: Patience): Promise<Settled> =>
       readable(await awaitMessages(search, batch, injection, { ...usual, ...patience, isProbe: true }));

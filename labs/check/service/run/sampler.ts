@@ -86,7 +86,7 @@ export class Sampler {
     traffic.messages = Math.max(subjects.length, FULL_SIZE / 2);
     traffic.changedAtMs.clear();
     const patienceMs = Math.max(settings.stuckTimeoutMs, TIMER_MS) + rig.startMs;
-    for (let [progress, progressAtMs, effectAtMs] = [0, beganMs, beganMs]; ; ) {
+    for (let [progress, progressAtMs, effectAtMs] = [0, beganMs, beganMs]; ;) {
       await rig.supervise();
       const atMs = rig.now();
       if (await this.#look())

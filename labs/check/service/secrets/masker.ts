@@ -248,7 +248,7 @@ function distinct(sources: readonly Source[]): Source[] {
   return sources.flatMap((source) => {
     const { text, place, isAmbient, only } = source;
     const pieces: Source[] = [];
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const most = text.slice(at, at + VALUE_CHARACTERS_MAX);
       const gap = at + most.length < text.length ? Math.max(...[...' \n,'].map((each) => most.lastIndexOf(each))) : -1;
       const piece = gap > 0 ? most.slice(0, gap + 1) : most;

@@ -30,7 +30,7 @@ export class CommandSource implements Source {
     const { conversation, commands } = this.#rig;
     const instance = await this.#recipient();
     conversation.deliver(instance, messages);
-    for (let left = messages; left.length > 0; ) {
+    for (let left = messages; left.length > 0;) {
       const ids = left.map(({ id }) => id);
       const { succeeded, ...result } = await commands.runSeries(this.#command, instance, CALL_MS_MAX, ids);
       const hasFailed = result.exitCode !== 0 || succeeded === 0;

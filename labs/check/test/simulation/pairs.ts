@@ -82,7 +82,7 @@ const droppingBuffer: Pair = {
       await consumer.commit(buffer.splice(0));
     };
     const consumer = service.consumer({ onRevoked: isBuggy ? () => consumer.commit(buffer.splice(0)) : flush });
-    for (let flushAtMs = 0; ; ) {
+    for (let flushAtMs = 0; ;) {
       // Longer than a heartbeat, so the rebalance does not fall between two batches.
       if (buffer.length === 0) flushAtMs = service.now() + 4500;
       const records = await consumer.poll();

@@ -16,8 +16,7 @@ export interface WorkerData {
 
 /** An error would lose its name on the way to the other thread. */
 export type WorkerReply<Result> =
-  | { readonly result: Result }
-  | { readonly error: Pick<Error, 'name' | 'message' | 'stack'> };
+  { readonly result: Result } | { readonly error: Pick<Error, 'name' | 'message' | 'stack'> };
 
 let runner: TrialRunner | undefined;
 

@@ -92,7 +92,7 @@ export class Machine {
   async #handle({ type, ...fields }: Request | Notice): Promise<void> {
     const { channel, clock, eventMax, beforeCommand, afterCommand } = this.#options;
     channel.write({ type, id: this.#id, now: Math.floor(clock.monotonic()), ...fields });
-    for (let [commands, bytes] = [0, 0]; ; ) {
+    for (let [commands, bytes] = [0, 0]; ;) {
       for (const command of await channel.read()) {
         if (!this.#isStopped) beforeCommand?.(command);
         if (this.#isStopped) return;

@@ -44,7 +44,7 @@ export function fetchHandler(logs: Logs): Handler {
     const versionOf = (log: Log | number): number => (typeof log === 'number' ? 0 : log.version);
     const isOutdated = ({ log, version }: (typeof reads)[number]): boolean => version !== versionOf(log);
 
-    for (let bytes = 0; ; ) {
+    for (let bytes = 0; ;) {
       for (const read of reads.filter(isOutdated)) {
         read.version = versionOf(read.log);
         bytes -= read.fetched.records.length;

@@ -53,7 +53,7 @@ async function find(log: Log | number, wanted: number): Promise<Found> {
   if (wanted === EARLIEST || wanted === EARLIEST_LOCAL) return { ...ABSENT, offset: bounds.start };
   if (wanted < 0 && wanted !== MAX_TIMESTAMP) return ABSENT;
   let newest = ABSENT;
-  for (let { start: offset, end } = bounds; offset < end; ) {
+  for (let { start: offset, end } = bounds; offset < end;) {
     const slice = await log.read(offset, Number.POSITIVE_INFINITY);
     if (typeof slice === 'number') return { ...ABSENT, errorCode: slice };
     for (const { timestamp } of slice.records) {

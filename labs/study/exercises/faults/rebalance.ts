@@ -88,7 +88,7 @@ async function visit({ rig }: Scene, member: Member): Promise<void> {
     join().catch(() => {});
     const isListed = async (): Promise<boolean> =>
       (await cluster.admin.describeGroups([groupId]))[0]!.members.some((each) => each.memberId === memberId);
-    for (const endMs = rig.now() + HANDLER_SILENCE_MS; rig.now() < endMs && !(await isListed()); ) await rig.tick();
+    for (const endMs = rig.now() + HANDLER_SILENCE_MS; rig.now() < endMs && !(await isListed());) await rig.tick();
     await cluster.evict({ ...member, memberId, groupInstanceId: null });
   } finally {
     await visitor.close();

@@ -194,7 +194,7 @@ export class Sale {
     const rig = this.#rig;
     for (let extensions = 0; ; extensions++) {
       const latestMs = rig.now() + START_MS_MAX;
-      for (let leftMs = DEADLINE_MS; leftMs > 0 && rig.now() < latestMs; ) {
+      for (let leftMs = DEADLINE_MS; leftMs > 0 && rig.now() < latestMs;) {
         const beganMs = rig.now();
         await rig.supervise();
         if (await isDone()) return true;

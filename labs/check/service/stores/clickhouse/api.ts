@@ -104,7 +104,7 @@ function contentOf({ headers, body }: Pick<HttpRequest, 'headers' | 'body'>, com
 function blocksOf(data: Buffer): Block[] | undefined {
   return attempt(() => {
     const blocks: Block[] = [];
-    for (const input = new Input(data); input.remaining > 0; ) blocks.push(readBlock(input));
+    for (const input = new Input(data); input.remaining > 0;) blocks.push(readBlock(input));
     return blocks;
   });
 }

@@ -62,7 +62,7 @@ export class Input {
 
   list<T>(count: number, read: (index: number) => T): T[] {
     const items: T[] = [];
-    for (checkedSize(count); items.length < count; ) items.push(read(items.length));
+    for (checkedSize(count); items.length < count;) items.push(read(items.length));
     return items;
   }
 }

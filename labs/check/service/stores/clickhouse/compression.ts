@@ -41,7 +41,7 @@ export function readLz4Frame(input: Input): Buffer {
 export function decompressAll(frames: Buffer, read: (input: Input) => Buffer): Buffer {
   const parts: Buffer[] = [];
   let size = 0;
-  for (const input = new Input(frames); input.remaining > 0; ) {
+  for (const input = new Input(frames); input.remaining > 0;) {
     parts.push(read(input));
     size = checkedSize(size + parts.at(-1)!.length);
   }

@@ -55,7 +55,7 @@ export function collectionNameOf(index: string): string {
 export function bulkActionsOf(body: string, index: string, routing: string | undefined): BulkAction[] {
   const lines = body.split('\n').filter((line) => line.trim() !== '');
   const actions: BulkAction[] = [];
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const header = lines[at++]!;
     const [type, fields] = Object.entries(JSON.parse(header))[0] as [Action['type'], Record<string, string | null>];
     const source = type === 'delete' ? '' : (lines[at++] ?? '');

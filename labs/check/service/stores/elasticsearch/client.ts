@@ -172,7 +172,7 @@ export class Client {
       return hits.hits.length === size;
     };
     try {
-      for (let isFull = true; isFull; ) isFull = await this.#pagerOf(path).fit(readNext);
+      for (let isFull = true; isFull;) isFull = await this.#pagerOf(path).fit(readNext);
       return all;
     } catch (error) {
       if (/seq_no|sequence.numbers/i.test((error as Error).message)) return undefined;

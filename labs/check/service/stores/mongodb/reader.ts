@@ -186,7 +186,7 @@ async function* bucketsOf(documents: Documents, filter: Document): AsyncIterable
     while (await cursor.hasNext()) {
       for (const raw of cursor.readBufferedDocuments() as unknown as Buffer[]) {
         let hash = 0;
-        for (let at = Math.min(raw.length, HASHED_BYTES); at-- > 0; )
+        for (let at = Math.min(raw.length, HASHED_BYTES); at-- > 0;)
           hash = (hash * 31 + raw[at]!) % DOCUMENTS_PER_BUCKET;
         if (bucket.push(raw) >= LARGE_ROWS || hash === 0) yield named(bucket.splice(0));
       }

@@ -53,7 +53,7 @@ export class MysqlCompression implements CompressionFilter {
   /** Compression starts after the OK. */
   #followAuthentication(bytes: Buffer): void {
     this.#server.append(bytes);
-    for (let size: number; (size = sizeAt(this.#server.bytes, PACKET_HEADER_BYTES)) > 0; ) {
+    for (let size: number; (size = sizeAt(this.#server.bytes, PACKET_HEADER_BYTES)) > 0;) {
       if (this.#server.bytes[PACKET_HEADER_BYTES] === OK) this.#state = 'compressed';
       this.#server.consume(size);
     }
@@ -61,7 +61,7 @@ export class MysqlCompression implements CompressionFilter {
 
   #takeFrames(): Buffer {
     const parts: Buffer[] = [];
-    for (let size: number; (size = sizeAt(this.#client, FRAME_HEADER_BYTES)) > 0; ) {
+    for (let size: number; (size = sizeAt(this.#client, FRAME_HEADER_BYTES)) > 0;) {
       const payload = this.#client.subarray(FRAME_HEADER_BYTES, size);
       const maxOutputLength = this.#client.readUIntLE(4, 3);
       if (maxOutputLength === 0) parts.push(payload);

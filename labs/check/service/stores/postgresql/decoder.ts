@@ -110,7 +110,7 @@ class PostgresSession implements Session {
   readRequest(bytes: Buffer): Request | null {
     if (!this.#hasStarted) return this.#readStartup(bytes);
     const messages: [string, Cursor][] = [];
-    for (let at = 0; at + 5 <= bytes.length; ) {
+    for (let at = 0; at + 5 <= bytes.length;) {
       const type = String.fromCharCode(bytes[at]!);
       if (!'QSHpdcfXFPBDEC'.includes(type)) throw new Error('Unknown message type');
       const end = at + 1 + checkedSize(bytes.readInt32BE(at + 1), 4);

@@ -54,7 +54,7 @@ function chainsOf(leaf: Buffer, usableBytes: number): number[] {
     return at + 1;
   };
   const firsts: number[] = [];
-  for (let cell = leaf.readUInt16BE(3); cell-- > 0; ) {
+  for (let cell = leaf.readUInt16BE(3); cell-- > 0;) {
     const at = leaf.readUInt16BE(8 + 2 * cell);
     const size = leaf[at]! < 0x80 ? 0 : Number(varint(leaf, at));
     if (size <= localMax) continue;

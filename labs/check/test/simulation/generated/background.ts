@@ -51,7 +51,7 @@ export function sweep(instance: Instance): Promise<void> {
 
 async function inPages(handlePage: () => Promise<readonly Row[]>): Promise<void> {
   try {
-    for (let isFull = true; isFull; ) isFull = (await handlePage()).length === PAGE_SIZE;
+    for (let isFull = true; isFull;) isFull = (await handlePage()).length === PAGE_SIZE;
   } catch (error) {
     throwIfFatal(error);
   }

@@ -46,7 +46,7 @@ export function encodeRows(rows: readonly Row[]): Buffer[] {
 
 export function decodeRow(description: Buffer, data: Buffer): Row {
   const row: Record<string, string | number> = {};
-  for (let [field, cell] = [2, 2]; cell < data.length; ) {
+  for (let [field, cell] = [2, 2]; cell < data.length;) {
     const [nameEnd, cellEnd] = [description.indexOf(0, field), cell + 4 + data.readInt32BE(cell)];
     const text = data.toString('utf8', cell + 4, cellEnd);
     const isNumber = description.readInt32BE(nameEnd + 7) === INT8;

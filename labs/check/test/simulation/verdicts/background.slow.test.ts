@@ -105,7 +105,7 @@ describe('traffic that no message caused', () => {
 
   test('does not hide a loss', async () => {
     const early: Script = async (service) => {
-      for (const consumer = service.consumer(); ; ) {
+      for (const consumer = service.consumer(); ;) {
         const records = await consumer.poll();
         await consumer.commit(records);
         for (const order of ordersIn(...records)) await charge(service, order);
@@ -117,7 +117,7 @@ describe('traffic that no message caused', () => {
 
   test('may be the empty flushes of the route that gets the messages', async () => {
     const flushing: Script = async (service) => {
-      for (const consumer = service.consumer(); ; ) {
+      for (const consumer = service.consumer(); ;) {
         await service.sleep(1000);
         const records = await consumer.poll(10);
         if ((await service.http.post('/bulk', ordersIn(...records))) >= 300) throw new Error('Not stored');
@@ -131,7 +131,7 @@ describe('traffic that no message caused', () => {
 
   test('is no effect, so a service that does nothing else cannot be checked', async () => {
     const hoarding: Script = async (service) => {
-      for (const consumer = service.consumer(); ; ) await consumer.poll();
+      for (const consumer = service.consumer(); ;) await consumer.poll();
     };
     const check = simulate(beating(overHttp, 5000, hoarding), { ...CHECK, dependencies: {}, timeLimit: 120 });
     await expect(check).rejects.toThrow('found no effect');

@@ -38,7 +38,7 @@ describe('a consumer that writes its buffer every 4 s', () => {
       const consumer = service.consumer();
       for (;;) {
         const buffer: Order[] = [];
-        for (const flushAtMs = service.now() + 4000; service.now() < flushAtMs; )
+        for (const flushAtMs = service.now() + 4000; service.now() < flushAtMs;)
           buffer.push(...ordersIn(...(await consumer.poll())));
         for (const order of buffer.slice(0, capacity)) await service.db.claim('charges', order);
         if (buffer.length > 0) await consumer.commit();

@@ -122,7 +122,7 @@ describe('a correct service passes', () => {
   const batching: Script = async (service) => {
     const [consumer, orders] = [service.consumer(), [] as Order[]];
     void service.every(3000, () => service.log('ERROR cannot export metrics'));
-    for (let flushAtMs = service.now() + 12_000; ; ) {
+    for (let flushAtMs = service.now() + 12_000; ;) {
       orders.push(...ordersIn(...(await consumer.poll())));
       if (service.now() < flushAtMs) continue;
       for (const order of orders.splice(0)) await charge(service, order);

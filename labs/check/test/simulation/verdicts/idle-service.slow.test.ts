@@ -38,7 +38,7 @@ test('the step of a saga that gets messages without the id is not idle, and its 
     await service.producer().send('refunds', '{"saga":"next"}');
   });
   const following: Script = async (service) => {
-    for (const consumer = service.consumer({ topics: ['refunds'], groupId: 'refunds' }); ; )
+    for (const consumer = service.consumer({ topics: ['refunds'], groupId: 'refunds' }); ;)
       if ((await consumer.poll()).length > 0) await consumer.commit();
   };
   const { gaps, unjudged } = await simulate({ payments: starting, refunds: following }, { faults: ['duplicate'] });

@@ -134,7 +134,7 @@ test('a flush every 60 s gets a verdict with the option that its setup error nam
     const consumer = service.consumer();
     for (;;) {
       const buffer: Order[] = [];
-      for (const flushAtMs = service.now() + 60_000; service.now() < flushAtMs; )
+      for (const flushAtMs = service.now() + 60_000; service.now() < flushAtMs;)
         buffer.push(...ordersIn(...(await consumer.poll())));
       for (const order of buffer) await charge(service, order);
       await consumer.commit();

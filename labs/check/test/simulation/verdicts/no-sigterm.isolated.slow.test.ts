@@ -24,7 +24,7 @@ const committingEvery =
     let isStopping = false;
     service.onSignal(['SIGTERM'], () => (isStopping = true));
     let open: Awaited<ReturnType<typeof consumer.poll>> = [];
-    for (let committedAtMs = service.now(); !isStopping; ) {
+    for (let committedAtMs = service.now(); !isStopping;) {
       const records = await consumer.poll();
       for (const order of ordersIn(...records)) await retry(service, () => charge(order));
       open.push(...records);

@@ -139,7 +139,7 @@ describe('work after the commit', () => {
       let batch: Order[] = [];
       const flush = () => Promise.all(batch.map((order) => service.http.post('/mail', order)));
       service.onSignal(['SIGTERM'], () => flush().then(() => service.exit()));
-      for (const consumer = service.consumer({ topics: ['invoices'], groupId: 'mailer' }); ; ) {
+      for (const consumer = service.consumer({ topics: ['invoices'], groupId: 'mailer' }); ;) {
         const orders = ordersIn(...(await consumer.poll()));
         if (orders.length === 0) continue;
         batch = orders;

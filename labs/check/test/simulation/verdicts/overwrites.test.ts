@@ -11,7 +11,7 @@ function check(urlOf: (own: number, total: number, key: unknown) => string, opti
   let total = 0;
   const script: Script = async (service) => {
     const consumer = service.consumer();
-    for (let own = 0; ; ) {
+    for (let own = 0; ;) {
       const records = await consumer.poll();
       for (const record of records)
         await service.http.post(urlOf(own++, total++, record.key), ordersIn(record), { method: 'PUT' });

@@ -61,7 +61,7 @@ function run(Broker) {
   if (isReloaded) throw RELOAD;
   // After a simulated crash, load your code again. That is faster than starting a process.
   require.extensions['.cjs'] = loadCompiled;
-  for (isReloaded = true; ; ) {
+  for (isReloaded = true; ;) {
     timers.clear();
     timerCount = 0;
     for (const name of Object.keys(globalThis)) if (!globals.has(name)) delete globalThis[name];
@@ -127,7 +127,7 @@ function call(fields) {
 function flush() {
   const bytes = Buffer.from(output);
   output = '';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     try {
       at += writeSync(1, bytes, at);
     } catch (error) {
@@ -140,7 +140,7 @@ function flush() {
 /** mqlab writes one line, and then waits. */
 function receive() {
   let text = '';
-  for (let length = 0; length === 0 || buffer[length - 1] !== 0x0a; ) {
+  for (let length = 0; length === 0 || buffer[length - 1] !== 0x0a;) {
     length = readSync(0, buffer);
     if (length === 0) process.exit(0);
     text += decoder.write(buffer.subarray(0, length));
