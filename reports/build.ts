@@ -39,7 +39,7 @@ import { loadReference } from './study/reference.ts';
 import { leadingResult } from './study/report-outlines.ts';
 import { cardsOf, studyFiles, summariesOf } from './study-site.ts';
 
-export type RenderOptions = {
+type RenderOptions = {
   /** The questions of the study guide, from `loadQuestions()`. Without them, only the reports are rendered. */
   readonly questions?: Questions;
   /** Called for each question that has no text yet, and for each problem in a question. */
@@ -55,7 +55,7 @@ export type RenderOptions = {
   readonly engine?: Uint8Array | undefined;
 };
 
-export type BuildOptions = RenderOptions & {
+type BuildOptions = RenderOptions & {
   /** A directory of run data files. */
   readonly runDataDir?: string;
   /** Run data to merge with `runDataDir`. It replaces a stored run of the same name. */

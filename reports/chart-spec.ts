@@ -7,8 +7,6 @@
 import * as v from 'valibot';
 import { count, mapOf, nonEmptyArray, number, object, oneOf, string, type TypeOf, text, variant } from './schema.ts';
 
-/** How a value was obtained. */
-export type FigureLabel = TypeOf<typeof figureLabel>;
 export const figureLabel = oneOf('measured', 'derived', 'borrowed', 'given', 'recorded');
 
 /** The meaning of a mark. Renderers show it with a color and also with a shape or word. */
@@ -72,7 +70,6 @@ const scatterChart = object({ ...withMarks, type: v.literal('scatter'), series: 
 /** One value per category, or null if it was not measured. */
 const valuesByCategory = v.array(v.nullable(number));
 
-export type BarSeries = TypeOf<typeof barSeries>;
 const barSeries = object({
   name: text,
   values: valuesByCategory,

@@ -30,7 +30,7 @@ import { imagesOf, questionMarkdown } from './study/question-markdown.ts';
 import { isRecorded } from './study/recorded.ts';
 import type { Reference } from './study/reference.ts';
 
-export type Guide = {
+type Guide = {
   readonly summaries: readonly Summary[];
   readonly reference: Reference;
   readonly runs: ReadonlyMap<string, LabRunData>;

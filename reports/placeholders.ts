@@ -69,7 +69,7 @@ const FIGURE_FORMS: Readonly<Record<string, (figure: Figure) => string>> = {
 };
 
 /** Wraps a block resolver, so that it yields a note if the lab has not been run. */
-export function runBlock(locate: Locate, words: Words, resolve: (run: LabRunData, name: string) => Piece) {
+function runBlock(locate: Locate, words: Words, resolve: (run: LabRunData, name: string) => Piece) {
   return (reference: string): Piece => {
     const { lab, name, run } = locate(reference);
     return run === undefined ? { kind: 'absent', why: words.labNotRun(lab) } : resolve(run, name);

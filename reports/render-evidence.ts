@@ -39,8 +39,6 @@ import type { Question } from './study/load-questions.ts';
 import { leadingResult } from './study/report-outlines.ts';
 import { systemsOfClaim, tableWithSystems, testedOn } from './systems.ts';
 
-export { chartName, type QuestionFile } from './render-summary.ts';
-
 /** @param hasFiles Adds the text of the source file and the starter. */
 export function renderEvidence(
   original: LabRunData,

@@ -17,7 +17,7 @@ type Judged = { readonly claim: ClaimText; readonly run: LabRunData; readonly ro
 
 const claimTextLengthMax = 120;
 
-export function shortClaimText(text: string): string {
+function shortClaimText(text: string): string {
   if (text.length <= claimTextLengthMax) return text;
   const start = text.slice(0, claimTextLengthMax);
   return `${start.slice(0, Math.max(start.lastIndexOf(' '), claimTextLengthMax - 20)).replace(/[\s,;:.]+$/, '')} …`;

@@ -92,11 +92,7 @@ function summaryLine(run: LabRunData): string {
 }
 
 /** @param placed The placeholders that a template has used. */
-export function counterexamples(
-  run: LabRunData,
-  words: ReportWords,
-  placed: ReadonlySet<string> = new Set(),
-): string[] {
+function counterexamples(run: LabRunData, words: ReportWords, placed: ReadonlySet<string> = new Set()): string[] {
   const names = Object.keys(run.witnesses);
   if (names.length === 0) return [words.noCounterexample];
   const repeated = repeatedWitnesses(run.witnesses);

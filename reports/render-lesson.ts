@@ -33,7 +33,7 @@ import { leadingResult } from './study/report-outlines.ts';
 /** As `wc -w` counts them. */
 export const LESSON_WORDS_MAX = 800;
 
-export type LessonLinks = {
+type LessonLinks = {
   readonly fileOf: QuestionFile;
   /** The checkout, relative to the report. Without it, the links to source files lead to their text in the evidence. */
   readonly checkout?: string | undefined;

@@ -233,7 +233,6 @@ const tableCell = v.lazy((cell) => {
   return typeof cell === 'object' && 'figure' in cell ? figureCell : tonedCell;
 });
 
-export type TableColumn = TypeOf<typeof tableColumn>;
 const tableColumn = object({ name: text, unit: v.optional(string), align: v.optional(oneOf('left', 'right')) });
 
 export type Table = TypeOf<typeof table>;
@@ -257,7 +256,6 @@ const clientSettings = object({ name: text, version: text, settings: strings });
 export type CodeExcerpt = TypeOf<typeof codeExcerpt>;
 const codeExcerpt = object({ path: text, language: string, text: string });
 
-export type HistoryOperation = TypeOf<typeof historyOperation>;
 const historyOperation = object({
   process: text,
   type: oneOf('invoke', 'ok', 'fail', 'info'),

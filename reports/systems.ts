@@ -9,7 +9,7 @@ import type { Language } from './language/languages.ts';
 import type { LabRunData, Table } from './run-data.ts';
 import { isSkippedScenario } from './run-data.ts';
 
-export const ownSystems = {
+const ownSystems = {
   mqlab: { en: 'mqlab’s broker', zh: 'mqlab 的 broker' },
   simulator: { en: 'mqlab’s simulator', zh: 'mqlab 的模拟器' },
   /** A feature of another product, rebuilt for a lab. */
@@ -24,7 +24,7 @@ export type OwnSystem = keyof typeof ownSystems;
 
 type Systems = readonly string[] | undefined;
 
-export const isOwnSystem = (system: string): system is OwnSystem => Object.hasOwn(ownSystems, system);
+const isOwnSystem = (system: string): system is OwnSystem => Object.hasOwn(ownSystems, system);
 
 export function systemsText(systems: Systems, language: Language): string {
   const names = (systems ?? []).map((system) => (isOwnSystem(system) ? ownSystems[system][language] : system));

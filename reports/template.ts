@@ -6,7 +6,7 @@
  */
 
 /** The sections of a lab's text in report order. A required section must be present and must not be empty. */
-export const templateSections = {
+const templateSections = {
   'short-answer': { required: true },
   'long-answer': { required: true },
   verdicts: { required: false },
@@ -44,7 +44,7 @@ export type PartName = keyof typeof questionParts;
 type SectionRules<Name extends string> = Readonly<Record<Name, { readonly required: boolean }>>;
 
 export type Line = { readonly number: number; readonly text: string };
-export type Section<Name> = { readonly name: Name; readonly line: number; readonly lines: readonly Line[] };
+type Section<Name> = { readonly name: Name; readonly line: number; readonly lines: readonly Line[] };
 export type QuestionText = {
   readonly title: string;
   readonly parts: ReadonlyMap<PartName, Section<PartName>>;

@@ -11,7 +11,7 @@ import { type Range, rangeOf } from './range.ts';
 import { type Note, noteOn, type Situation, STANDSTILLS } from './situation.ts';
 import { type Repair, repairOf } from './slow-members.ts';
 
-export type Status = 'caught-up' | 'delayed' | 'draining' | 'never' | 'stuck' | 'no-members' | 'unknown';
+type Status = 'caught-up' | 'delayed' | 'draining' | 'never' | 'stuck' | 'no-members' | 'unknown';
 
 const REASSURING: readonly Status[] = ['caught-up', 'delayed', 'draining'];
 

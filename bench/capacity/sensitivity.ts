@@ -23,7 +23,7 @@ import { lacksPartitions } from './output/partitions.ts';
 import { violationsOf } from './providers/limits.ts';
 import type { Answer, RangeEnd, Sensitivity } from './result.ts';
 
-export interface Variant {
+interface Variant {
   readonly question: Question;
   readonly space: SearchSpace;
   readonly distribution: Distribution | null;

@@ -11,7 +11,7 @@ import { assessCluster, type ClusterPlan, sizeCluster, unmetOf } from './model/s
 import { isTopicConstraint } from './model/topic-constraints.ts';
 import { optimizedOf } from './optimize.ts';
 
-export interface Choices {
+interface Choices {
   readonly flags: QuestionFlags;
   readonly asked: SearchSpace;
   /** Whether the flags leave the instance type or the size of its volume open. */

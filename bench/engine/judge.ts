@@ -35,7 +35,7 @@ export interface Step extends Measurement {
   readonly setting?: string;
 }
 
-export interface StepShape {
+interface StepShape {
   readonly factor: number;
   readonly seconds: number;
   /** The latency goal. */

@@ -11,7 +11,7 @@ import { acknowledgedOf, FEW_CLIENTS, judge, type Step } from './judge.ts';
 import type { Reservation } from './reservation.ts';
 import { probeThrottle } from './throttle-probe.ts';
 
-export interface LoadOptions {
+interface LoadOptions {
   readonly topics: readonly CreatedTopic[];
   readonly p99Ms: number;
   readonly payload?: Payload | undefined;

@@ -23,7 +23,7 @@ export interface SiteFlags {
   readonly yes?: boolean;
 }
 
-export interface UsersSite {
+interface UsersSite {
   readonly title: string;
   readonly access: ReservationOptions['access'];
   readonly space: ClusterSpace;

@@ -9,7 +9,7 @@ import { registerCleanup } from '../common/cleanup/cleanups.ts';
 import { ClusterResources } from '../common/cleanup/cluster-resources.ts';
 import { monotonicMs } from '../common/measure/monotonic.ts';
 
-export interface ConsumePerfOptions {
+interface ConsumePerfOptions {
   readonly topic: string;
   readonly records: number;
   /** Without `group.id` the consumer joins a temporary group. */
@@ -18,7 +18,7 @@ export interface ConsumePerfOptions {
   readonly timeoutMs: number;
 }
 
-export interface ConsumePerfReport {
+interface ConsumePerfReport {
   readonly records: number;
   readonly bytes: number;
   /** From the start to the last record. */

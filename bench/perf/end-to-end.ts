@@ -10,7 +10,7 @@ import { Latencies, type LatencySummary } from '../common/measure/latency.ts';
 import { monotonicMs } from '../common/measure/monotonic.ts';
 import { randomTextPayload, valuesOf } from '../common/workload/payload.ts';
 
-export interface EndToEndOptions {
+interface EndToEndOptions {
   readonly topic: string;
   readonly records: number;
   readonly recordBytes: number;

@@ -11,7 +11,7 @@ import { Latencies, type LatencySummary } from '../common/measure/latency.ts';
 import { monotonicMs } from '../common/measure/monotonic.ts';
 import { randomTextPayload, valuesOf } from '../common/workload/payload.ts';
 
-export interface ProducePerfOptions {
+interface ProducePerfOptions {
   readonly topic: string;
   readonly records: number;
   /** The first records, which `steadyState` leaves out. They count towards `records`, as in Kafka's tool. */

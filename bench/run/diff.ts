@@ -35,14 +35,14 @@ function pairsOf(before: BenchmarkResult, after: BenchmarkResult): (readonly [Po
   return pairs;
 }
 
-export interface Diff {
+interface Diff {
   readonly schema: 'mqlab.benchmark-diff/1';
   readonly answer: readonly string[];
   readonly pairs: readonly { readonly before: Point; readonly after: Point; readonly ranking: Ranking }[];
   readonly notes: readonly string[];
 }
 
-export function diffOf(before: BenchmarkResult, after: BenchmarkResult): Diff {
+function diffOf(before: BenchmarkResult, after: BenchmarkResult): Diff {
   const matched = pairsOf(before, after);
   const pairs = matched.map((pair) => {
     const points = pair.map((each, at) => ({ ...each, label: `${SIDES[at]}${each.label && ` (${each.label})`}` }));

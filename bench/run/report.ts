@@ -11,7 +11,7 @@ import { countedRounds, mainStep, type Point, type Run } from './result.ts';
 import type { RoleStep } from './search.ts';
 import { pointRows, type Rows, settingRows, stepRows } from './tables.ts';
 
-export interface Report {
+interface Report {
   readonly name: 'benchmark' | 'benchmark-diff';
   readonly title: string;
   readonly answer: readonly string[];

@@ -24,7 +24,7 @@ export interface Bracket {
   readonly isConfirmed: boolean;
 }
 
-export interface SearchOptions {
+interface SearchOptions {
   readonly stepSeconds: number;
   /** The lowest factor that is worth a step. */
   readonly floor: number;

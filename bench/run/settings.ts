@@ -27,7 +27,7 @@ const ALIASES = new Map([
 ]);
 
 /** The name of a part of the shape, or a Kafka setting with the clients or topic that it is meant for. */
-export type Place = { readonly own: string } | { readonly scopes: readonly Scope[]; readonly name: string };
+type Place = { readonly own: string } | { readonly scopes: readonly Scope[]; readonly name: string };
 
 /**
  * A name that clients and topics both have, such as `compression.type`, is the clients'. A prefix such as `topic.`

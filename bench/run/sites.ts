@@ -11,7 +11,7 @@ import type { Request, RunFlags } from './request.ts';
 import type { BenchmarkResult } from './result.ts';
 import { brokersNeeded } from './workload.ts';
 
-export interface Site {
+interface Site {
   readonly title: string;
   readonly space: ClusterSpace;
   readonly cluster: BenchmarkResult['cluster'];

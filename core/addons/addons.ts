@@ -14,7 +14,7 @@ interface Addons {
   snappy: typeof import('snappy');
   koffi: typeof import('koffi');
 }
-export type AddonName = keyof Addons;
+type AddonName = keyof Addons;
 
 export const LINUX_64 = process.platform === 'linux' && ['x64', 'arm64', 'riscv64', 'loong64'].includes(process.arch);
 const USES_KOFFI = LINUX_64 || process.platform === 'darwin';

@@ -9,7 +9,7 @@ import type { Metric, MetricLabels } from './telemetry/prometheus-text.ts';
  *
  * Invariant: collecting has no side effects, except that it drops the counters of deleted topics.
  */
-export interface MetricsSource {
+interface MetricsSource {
   readonly metrics: BrokerMetrics;
   readonly node: NodeServices;
   /** Null on a controller-only node. */

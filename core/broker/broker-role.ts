@@ -56,7 +56,7 @@ const PRODUCER_IDS_MS_MAX = 5_000;
  *
  * Invariant: after `apply` it matches the metadata image. After `close` nothing in it runs.
  */
-export interface BrokerRoleParts {
+interface BrokerRoleParts {
   readonly ports: Ports;
   readonly node: MetadataNode;
   readonly logManager: LogManager;

@@ -52,7 +52,7 @@ import { prometheusText } from './telemetry/prometheus-text.ts';
  * A node that cannot write its metadata log, or has no online log directory, shuts down so that other nodes take over.
  * A standalone broker keeps serving the partitions that still work.
  */
-export interface BrokerOptions {
+interface BrokerOptions {
   readonly ports: Ports;
   readonly config: BrokerConfig;
   /** Receives log messages, for example about recovery, failed disks and rejected connections. */

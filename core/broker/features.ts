@@ -13,16 +13,16 @@ import { DYNAMIC_KRAFT_VERSION, KRAFT_FEATURE } from '../quorum/control-batches.
  * - kraft.version 1 (KIP-853): a dynamic quorum. The quorum has its level, and the metadata image does not.
  * - metadata.version 25 (Kafka 4.0): the level at which the records in `controller/records/` are written.
  */
-export interface SupportedFeature {
+interface SupportedFeature {
   readonly name: string;
   readonly minVersion: number;
   readonly maxVersion: number;
 }
 
-export const METADATA_VERSION = 25;
-export const TRANSACTION_VERSION = 2;
-export const GROUP_VERSION = 1;
-export const SHARE_VERSION = 1;
+const METADATA_VERSION = 25;
+const TRANSACTION_VERSION = 2;
+const GROUP_VERSION = 1;
+const SHARE_VERSION = 1;
 const ELR_VERSION = 1;
 
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [

@@ -60,7 +60,7 @@ import type { BrokerMetrics } from './telemetry/metrics.ts';
  * Invariant: the image holds exactly the records below `quorum.lastAppliedOffset`. Listeners are notified after a
  * change is complete.
  */
-export interface MetadataNodeParts {
+interface MetadataNodeParts {
   readonly ports: Ports;
   readonly config: BrokerConfig;
   readonly settings: Settings;

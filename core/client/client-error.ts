@@ -10,7 +10,7 @@ import { messageOf } from '../support/errors.ts';
 export type Outcome = 'failed' | 'unknown';
 
 /** The name of a Kafka error code, or of an error that the client raises itself. */
-export type ClientErrorKind =
+type ClientErrorKind =
   /** The call exceeded max.block.ms, delivery.timeout.ms or default.api.timeout.ms. */
   | 'TIMEOUT'
   /** The connection failed or was lost. */

@@ -12,7 +12,7 @@ import { type SettingsLookup, tlsProblem, tlsSettingsOf } from '../security/tls-
 import { resolveClientSettings, type SecurityConfig, securitySettings } from './security-settings.ts';
 import { ConfigError, parseSettings } from './settings.ts';
 
-export { type SecurityConfig, securitySettings };
+export { securitySettings };
 
 /** librdkafka's name for a setting of Kafka. If both are set, Kafka's applies. */
 const ALIASES: Readonly<Record<string, keyof SecurityConfig>> = {
@@ -29,7 +29,7 @@ const ALIASES: Readonly<Record<string, keyof SecurityConfig>> = {
 const PROBE = 'probe';
 
 /** Looks up the settings by Kafka's names. */
-export function securityLookup(config: SecurityConfig): SettingsLookup {
+function securityLookup(config: SecurityConfig): SettingsLookup {
   return (name) => {
     const alias = ALIASES[name];
     const value: unknown = config[name as keyof SecurityConfig] ?? (alias === undefined ? null : config[alias]);
@@ -38,7 +38,7 @@ export function securityLookup(config: SecurityConfig): SettingsLookup {
 }
 
 /** @throws ConfigError */
-export function clientTlsSettings(config: SecurityConfig): TlsSettings {
+function clientTlsSettings(config: SecurityConfig): TlsSettings {
   const lookup = securityLookup(config);
   const hasKey = (config['ssl.key.location'] ?? config['ssl.key.pem']) !== null;
   const hasCertificate = (lookup('ssl.keystore.location') ?? lookup('ssl.keystore.certificate.chain')) !== null;

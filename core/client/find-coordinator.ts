@@ -4,7 +4,7 @@ import type { BrokerAddress, Connections } from './connections.ts';
 const GROUP_KEY_TYPE = 0;
 const TRANSACTION_KEY_TYPE = 1;
 
-export interface FoundCoordinator {
+interface FoundCoordinator {
   readonly errorCode: number;
   readonly broker: BrokerAddress;
   readonly detail: string | null;

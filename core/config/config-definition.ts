@@ -22,7 +22,7 @@ export interface ConfigDefinition {
 }
 
 export type ConfigValue = boolean | number | string | readonly string[];
-export type ParsedConfig =
+type ParsedConfig =
   { readonly ok: true; readonly value: ConfigValue } | { readonly ok: false; readonly message: string };
 
 const BOUNDS: Readonly<Partial<Record<ConfigType, readonly [number, number]>>> = {
@@ -105,7 +105,7 @@ function parseText(definition: ConfigDefinition, text: string): ParsedConfig {
 }
 
 /** A description of the allowed values, for error messages. */
-export function allowedValues(definition: ConfigDefinition): string {
+function allowedValues(definition: ConfigDefinition): string {
   const { type, min, max, noneOf, oneOf, pattern } = definition;
   if (pattern !== undefined) return pattern.words;
   if (oneOf !== undefined) {

@@ -12,7 +12,7 @@ import type { NewMetadataRecord } from './records/metadata-record.ts';
  * Invariant: only the current leader, with the current leader epoch and partition epoch, can change the ISR. A replica
  * cannot join if its broker is fenced, is in controlled shutdown, or has restarted since the leader saw it catch up.
  */
-export interface InSyncReplica {
+interface InSyncReplica {
   readonly brokerId: number;
   /** −1 if the request has none (v2). */
   readonly brokerEpoch: number;
@@ -33,7 +33,7 @@ export interface PartitionsToAlter {
 }
 
 /** A partition of the AlterPartition response. After an error, only the index and error code are set. */
-export interface AlteredPartition {
+interface AlteredPartition {
   readonly partitionIndex: number;
   readonly errorCode: number;
   readonly leaderId: number;

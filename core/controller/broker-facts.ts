@@ -13,7 +13,7 @@ import type { BrokerRegistration } from './registration.ts';
  */
 
 /** The state of one broker after the pending decision is applied. */
-export interface ChangedBroker {
+interface ChangedBroker {
   readonly brokerId: number;
   readonly isActive: boolean;
   /** Identifies its unusable log directories. Defaults to what its registration implies. */

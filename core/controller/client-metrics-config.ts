@@ -24,7 +24,7 @@ const CLIENT_ATTRIBUTES: ReadonlySet<string> = new Set([
   'client_source_port',
 ]);
 
-export interface ConfigProblem {
+interface ConfigProblem {
   /** Kafka distinguishes an unparsable value from an invalid request. */
   readonly kind: 'config' | 'request';
   readonly message: string;
@@ -60,7 +60,7 @@ export function checkClientMetricsConfigs(
   return null;
 }
 
-export interface ClientPattern {
+interface ClientPattern {
   readonly attribute: string;
   /** Must match the whole attribute. */
   readonly expression: string;

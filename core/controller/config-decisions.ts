@@ -22,7 +22,7 @@ import { topicNameProblem } from './topic-name.ts';
  */
 export const CONFIG_OPERATION = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 
-export interface ConfigChange {
+interface ConfigChange {
   readonly name: string;
   /** A CONFIG_OPERATION value. Not yet validated. */
   readonly operation: number;

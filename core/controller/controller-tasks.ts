@@ -7,7 +7,7 @@ import type { ControllerSettings } from './controller-settings.ts';
  *
  * Invariant: no timer outlives `stop`. A task is rescheduled only after its previous run has finished.
  */
-export interface TaskActions {
+interface TaskActions {
   /** When the next session expires, on the monotonic clock. */
   nextExpiryMs(): number;
   /** Restarts all sessions, because this controller was paused and could not receive heartbeats. */

@@ -83,7 +83,7 @@ export { NotControllerError } from './decision-queue.ts';
  * If the node is not the leader, or loses leadership before the commit, requests from nodes get NOT_CONTROLLER and
  * client requests reject with NotControllerError. The sender then retries with the new controller.
  */
-export interface ControllerOptions {
+interface ControllerOptions {
   readonly image: ClusterImage;
   readonly log: MetadataLogWriter;
   readonly clock: Clock;

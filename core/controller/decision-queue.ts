@@ -32,7 +32,7 @@ export class NotControllerError extends Error {
 /** A longer queue means that the controller is not making progress. */
 export const PENDING_DECISIONS_MAX = 10_000;
 
-export interface CommitOptions<Response> {
+interface CommitOptions<Response> {
   /** Compute the response without writing the records. */
   readonly validateOnly?: boolean;
   /** Called before the next decision runs. `lastOffset` is that of the last record, or null if there were none. */

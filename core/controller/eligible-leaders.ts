@@ -14,7 +14,7 @@ import type { NewMetadataRecord } from './records/metadata-record.ts';
 export const ELR_FEATURE = 'eligible.leader.replicas.version';
 export const MIN_IN_SYNC = 'min.insync.replicas';
 
-export function isElrEnabled(image: ClusterImage): boolean {
+function isElrEnabled(image: ClusterImage): boolean {
   return image.features.has(ELR_FEATURE);
 }
 

@@ -24,7 +24,6 @@ import { ScramCredentials } from './scram-credentials.ts';
 export type { TopicImage } from './image-content.ts';
 export type { PartitionImage } from './partition-image.ts';
 export { directoryIdOf, NO_LEADER } from './partition-image.ts';
-export type { BrokerRegistration } from './registration.ts';
 
 export type ResourceType = 2 | 4 | 16 | 32;
 export const TOPIC_RESOURCE = 2;

@@ -12,7 +12,7 @@ import type { ClusterImage } from './image.ts';
  * Invariant: a partition's replicas are on different brokers, and the first is live. Rack diversity takes precedence
  * over balance. With equally sized racks, leaders are spread evenly over the live brokers.
  */
-export interface PlacementDraws {
+interface PlacementDraws {
   /** 0 ≤ x < bound */
   integer(bound: number): number;
 }

@@ -143,7 +143,7 @@ function invalid(message: string): Outcome {
 
 export const QUOTA_MATCH = { EXACT: 0, DEFAULT: 1, ANY: 2 } as const;
 
-export interface QuotaFilter {
+interface QuotaFilter {
   readonly entityType: string;
   /** A QUOTA_MATCH value. Not yet validated. */
   readonly matchType: number;

@@ -47,7 +47,7 @@ export interface RegisteredBroker extends Outcome {
 }
 
 /** The inputs of the decision that are not in the image. */
-export interface RegistrationContext {
+interface RegistrationContext {
   readonly clusterId: string | null;
   /** The epoch of a new incarnation, which is the offset of its registration record. */
   readonly nextEpoch: number;

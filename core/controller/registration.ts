@@ -6,7 +6,7 @@ import type { MetadataRecord } from './records/metadata-record.ts';
  * Invariant: a broker is fenced from its registration until the controller unfences it. A broker epoch identifies one
  * incarnation of one broker.
  */
-export interface EndPointRegistration {
+interface EndPointRegistration {
   readonly name: string;
   readonly host: string;
   readonly port: number;

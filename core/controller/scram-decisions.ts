@@ -85,7 +85,7 @@ function credentialRecord({ name, mechanism, salt, saltedPassword, iterations }:
   };
 }
 
-export interface DescribedUser extends Outcome {
+interface DescribedUser extends Outcome {
   readonly user: string;
   readonly credentialInfos: readonly { readonly mechanism: number; readonly iterations: number }[];
 }

@@ -26,7 +26,7 @@ const LOGGED_SUBJECTS_MAX = 100;
 const PASS: Outcome = { action: 'pass' };
 const DISCONNECT: Outcome = { action: 'disconnect' };
 
-export interface FaultEngineOptions {
+interface FaultEngineOptions {
   /** How many of the latest requests `requests()` returns. Default: 0, which turns the log off. */
   readonly logSize?: number;
 }
@@ -49,8 +49,8 @@ export type RuleStatus = Rule & {
 };
 
 /** `body` is the decoded request. Its byte fields are valid only during the call. */
-export type RequestObserver = (request: LoggedRequest, body: Body | undefined) => void;
-export type RequestPredicate = (request: SeenRequest, body: Body | undefined) => boolean;
+type RequestObserver = (request: LoggedRequest, body: Body | undefined) => void;
+type RequestPredicate = (request: SeenRequest, body: Body | undefined) => boolean;
 
 interface Entry {
   readonly id: number;

@@ -60,7 +60,7 @@ export function matches(rule: Rule, request: SeenRequest): boolean {
   );
 }
 
-export function namesSubject({ group, topic, partition }: Rule): boolean {
+function namesSubject({ group, topic, partition }: Rule): boolean {
   return group !== undefined || topic !== undefined || partition !== undefined;
 }
 

@@ -29,7 +29,7 @@ import {
 } from './request-subjects.ts';
 import type { Rule } from './rule.ts';
 
-export type Failure =
+type Failure =
   | { readonly response: Body }
   /** `remainder` is served, and `amend` adds the errors to its response. */
   | { readonly remainder: Body; readonly amend: (served: Body) => Body };

@@ -9,7 +9,7 @@ import { nearestName } from '../support/spelling.ts';
 import { CLIENT_APIS } from './client-apis.ts';
 import { canName } from './request-subjects.ts';
 
-export const DELAY_MS_MAX = 600_000;
+const DELAY_MS_MAX = 600_000;
 export const ACTIONS = ['error', 'delay', 'hold', 'drop-request', 'drop-response', 'disconnect'] as const;
 
 const INT32_MAX = 0x7fff_ffff;

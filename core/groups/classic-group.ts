@@ -17,7 +17,7 @@ import type { StoredGroup } from './records.ts';
  * Invariants: a member has at most one parked join and one parked sync. The leader is a member. An instance id maps to
  * one member. Times are monotonic milliseconds, except for `stateTimestampMs`, which is stored.
  */
-export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
+type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 
 export interface JoinResult {
   readonly errorCode: number;
@@ -65,8 +65,6 @@ export interface Member {
   /** The member joined without an id and cannot send heartbeats, so `sessionDeadline` bounds its parked join. */
   isNew: boolean;
 }
-
-export const NO_GENERATION = -1;
 
 export class ClassicGroup {
   readonly groupId: string;

@@ -21,7 +21,7 @@ export interface DescribedPartitions {
   readonly partitions: readonly number[];
 }
 
-export interface DescribedMember {
+interface DescribedMember {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly rackId: string | null;

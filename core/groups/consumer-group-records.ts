@@ -20,7 +20,7 @@ import { type AssignedPartitions, listed, type TopicPartitions, topicPartitionsO
  */
 export type { ClassicMemberMetadata, MemberMetadata } from './consumer-member.ts';
 
-export type CurrentAssignment = Pick<
+type CurrentAssignment = Pick<
   ConsumerMember,
   'memberEpoch' | 'previousMemberEpoch' | 'state' | 'assigned' | 'pendingRevocation'
 >;

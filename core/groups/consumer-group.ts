@@ -13,7 +13,7 @@ import { type AssignedPartitions, NO_PARTITIONS, type TopicPartitions } from './
  *
  * Transitions are in `consumer-heartbeat.ts`. Deadlines are not stored, and are kept in `consumer-groups.ts`.
  */
-export type { ConsumerMember, MemberState, ResolvedRegex } from './consumer-member.ts';
+export type { ConsumerMember } from './consumer-member.ts';
 
 /** The epoch with which a static member leaves temporarily. */
 export const LEFT_FOR_A_WHILE_EPOCH = -2;
@@ -22,7 +22,7 @@ export const JOIN_EPOCH = 0;
 /** The epoch of a new, empty group. As in Kafka, the first member bumps it to 2. */
 const FIRST_EPOCH = 1;
 
-export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
+type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
 
 const UNKNOWN_METADATA: MemberMetadata = {
   instanceId: null,

@@ -37,7 +37,7 @@ import { metadataHashOf } from './target-assignment.ts';
 import type { TopicsView } from './topic-partitions.ts';
 
 /** The dependencies of a shard's consumer groups. */
-export interface ConsumerGroupsParts {
+interface ConsumerGroupsParts {
   readonly clock: Clock;
   limitsOf(groupId: string): ConsumerGroupLimits;
   readonly topics: TopicsView;

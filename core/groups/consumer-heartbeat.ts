@@ -240,7 +240,7 @@ export function progress(
   return after;
 }
 
-export function partitionsOnly({ assigned }: ConsumerMember): TopicPartitions {
+function partitionsOnly({ assigned }: ConsumerMember): TopicPartitions {
   return new Map([...assigned].map(([topicId, epochs]) => [topicId, new Set(epochs.keys())]));
 }
 
@@ -280,7 +280,7 @@ export function checkStaticMember(member: ConsumerMember | undefined, memberId: 
   );
 }
 
-export function unknownMember(group: ConsumerGroup, memberId: string) {
+function unknownMember(group: ConsumerGroup, memberId: string) {
   return refuse(ErrorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not a member of group ${group.groupId}.`);
 }
 

@@ -6,7 +6,7 @@ import type { TopicsView } from './topic-partitions.ts';
 const MEMBER_EPOCH_SINCE = 9;
 const NO_EPOCH = -1;
 
-export interface Committer {
+interface Committer {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   /** The member epoch, or −1 for a client that is not a member. */

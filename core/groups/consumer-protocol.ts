@@ -31,7 +31,7 @@ const Assignment = message(
   },
 );
 
-export interface ConsumerSubscription {
+interface ConsumerSubscription {
   readonly version: number;
   readonly topics: readonly string[];
   readonly rackId: string | null;

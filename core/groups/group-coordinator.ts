@@ -46,7 +46,7 @@ export interface GroupCoordinatorConfig extends RebalanceLimits {
   readonly share: ShareGroupLimits;
 }
 
-export interface GroupDescription {
+interface GroupDescription {
   /** NONE, or NOT_COORDINATOR, INVALID_GROUP_ID, GROUP_ID_NOT_FOUND. */
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -64,12 +64,12 @@ export interface GroupDescription {
   }[];
 }
 
-export interface LeaveOutcome {
+interface LeaveOutcome {
   readonly errorCode: number;
   readonly memberErrorCodes: readonly number[];
 }
 
-export interface GroupListing {
+interface GroupListing {
   readonly groupId: string;
   readonly protocolType: string;
   readonly state: string;

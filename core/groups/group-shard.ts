@@ -28,7 +28,7 @@ import type { TopicsView } from './topic-partitions.ts';
 export type GroupKind = 'classic' | 'consumer' | 'share';
 
 /** The dependencies of a shard, besides its log. */
-export interface GroupShardParts {
+interface GroupShardParts {
   readonly clock: Clock;
   readonly classic: RebalanceLimits;
   readonly offsetsRetentionMs: number;
@@ -46,7 +46,7 @@ interface StoredOffset {
   readonly value: CommittedOffset | null;
 }
 
-export interface OffsetCommitment {
+interface OffsetCommitment {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;

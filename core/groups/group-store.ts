@@ -10,12 +10,12 @@ import type { CoordinatorRecord } from './records.ts';
  * sent before they are committed. A rejected append changes nothing. An accepted one is lost only with leadership,
  * which also discards the shard.
  */
-export interface StorableGroup<R> {
+interface StorableGroup<R> {
   readonly groupId: string;
   replay(record: R, wallNowMs: number): void;
 }
 
-export interface GroupStoreParts<R> {
+interface GroupStoreParts<R> {
   readonly clock: Clock;
   append(records: readonly CoordinatorRecord[]): Append;
   encode(record: R): CoordinatorRecord;

@@ -30,7 +30,7 @@ export interface OffsetToCommit {
   readonly metadata: string;
 }
 
-export interface OffsetView {
+interface OffsetView {
   get(topic: string, partition: number): CommittedOffset | undefined;
   /** An open transaction holds a newer offset. */
   isUnstable(topic: string, partition: number): boolean;

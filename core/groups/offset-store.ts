@@ -17,7 +17,7 @@ interface Stored {
   readonly order: number;
 }
 
-export interface PendingOffset {
+interface PendingOffset {
   readonly groupId: string;
   readonly topic: string;
   readonly partition: number;
@@ -26,7 +26,7 @@ export interface PendingOffset {
 }
 
 /** An offset or tombstone that is in the log, and is applied once the log has committed it. */
-export interface AppendedOffset extends Omit<PendingOffset, 'value'> {
+interface AppendedOffset extends Omit<PendingOffset, 'value'> {
   readonly value: CommittedOffset | null;
 }
 

@@ -79,7 +79,7 @@ export interface CommittedOffset {
   readonly expireTimestampMs: number | null;
 }
 
-export interface StoredMember {
+interface StoredMember {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly clientId: string;
@@ -99,7 +99,7 @@ export interface StoredGroup {
   readonly members: readonly StoredMember[];
 }
 
-export type GroupRecord =
+type GroupRecord =
   | {
       readonly type: 'offset';
       readonly groupId: string;

@@ -18,7 +18,7 @@ import { listed, type TopicPartitions, topicPartitionsOf } from './topic-partiti
  */
 export type { ShareMemberMetadata } from './share-member.ts';
 
-export type ShareCurrentAssignment = Pick<ShareMember, 'memberEpoch' | 'previousMemberEpoch' | 'assigned'>;
+type ShareCurrentAssignment = Pick<ShareMember, 'memberEpoch' | 'previousMemberEpoch' | 'assigned'>;
 
 interface Group {
   readonly groupId: string;

@@ -27,7 +27,7 @@ export const NO_PARTITION_STATES: SharePartitionStates = {
   deleting: new Map(),
 };
 
-export type ShareGroupState = 'Empty' | 'Stable';
+type ShareGroupState = 'Empty' | 'Stable';
 
 export function newShareMember(memberId: string): ShareMember {
   return {

@@ -22,7 +22,7 @@ import { partitionResults, type ShareStateKeeper, UNINITIALIZED_OFFSET } from '.
 import type { TopicPartitions, TopicsView } from './topic-partitions.ts';
 
 /** The dependencies of a shard's share groups. */
-export interface ShareGroupsParts {
+interface ShareGroupsParts {
   readonly clock: Clock;
   readonly limits: ShareGroupLimits;
   readonly configOf: GroupConfigLookup;

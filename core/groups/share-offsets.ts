@@ -110,7 +110,7 @@ function describedOffset(
   return { ...DONE, startOffset, leaderEpoch: known, lag: end.offset - startOffset - deliveryCompleteCount };
 }
 
-export interface AlteredShareTopic {
+interface AlteredShareTopic {
   readonly topicName: string;
   readonly topicId: string;
   readonly partitions: readonly (Failure & { readonly partitionIndex: number })[];
@@ -186,7 +186,7 @@ export async function alterShareOffsets(
   };
 }
 
-export interface DeletedShareTopic extends Failure {
+interface DeletedShareTopic extends Failure {
   readonly topicName: string;
   readonly topicId: string;
 }

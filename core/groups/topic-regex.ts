@@ -13,11 +13,11 @@ const INSTRUCTIONS_MAX = 20_000;
 const FOLDED_UNICODE_ITEMS_MAX = 32;
 const TOO_LARGE: CompiledTopicRegex = { matcher: null, problem: 'expression too large' };
 
-export interface TopicMatcher {
+interface TopicMatcher {
   matches(name: string): boolean;
 }
 
-export type CompiledTopicRegex =
+type CompiledTopicRegex =
   { readonly matcher: TopicMatcher; readonly problem: null } | { readonly matcher: null; readonly problem: string };
 
 export function compileTopicRegex(text: string): CompiledTopicRegex {

@@ -45,7 +45,7 @@ export interface LocalClusterOptions<Process extends NodeHandle = NodeProcess> {
   readonly onNoneLeft?: () => void;
 }
 
-export interface LocalNode<Process extends NodeHandle = NodeProcess> {
+interface LocalNode<Process extends NodeHandle = NodeProcess> {
   readonly node: ClusterNode;
   /** For example, `broker 1`. */
   readonly name: string;

@@ -12,7 +12,7 @@ import type { Segment } from './segment.ts';
 export const ACTIVE_FILES_INTERVAL_MS = 1000;
 export const LOGS_PER_ROUND_MAX = 64;
 /** On a broker with more logs, a partition gets these files with its first record. An idle one stays cheap. */
-export const LOGS_FOR_EMPTY_FILES_MAX = 256;
+const LOGS_FOR_EMPTY_FILES_MAX = 256;
 
 export class ActiveFiles {
   /** In the order in which they fell behind, so that every log gets its turn. */

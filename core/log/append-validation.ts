@@ -24,7 +24,7 @@ import { isCompacted, type LogConfig } from './log-config.ts';
  * The received bytes are modified in place: the timestamp type under LogAppendTime, an incorrect max timestamp, and the
  * CRC.
  */
-export interface ValidBatch {
+interface ValidBatch {
   readonly kind: 'valid';
   /** The view given, or one over new bytes when the batch was recompressed. */
   readonly batch: RecordBatch;

@@ -82,7 +82,7 @@ export function readBatch(file: BatchSource, position: number, bytes: number): R
   return new RecordBatch(buffer);
 }
 
-export interface ScanResult {
+interface ScanResult {
   /** The length of the file's prefix of complete, valid batches. */
   readonly validBytes: number;
   /** Why the scan stopped early, or null. */

@@ -31,7 +31,7 @@ export interface ClosedLog {
   readonly segments: readonly ClosedSegment[];
 }
 
-export interface ClosedSegment extends SealedSegment {
+interface ClosedSegment extends SealedSegment {
   /** The latest `Files.changedAt` of its files. */
   readonly changedAt: number;
 }

@@ -50,7 +50,7 @@ export async function whenHandlesAvailable(files: Files): Promise<void> {
  * The semaphores of a process. Small files and logs have separate ones, because a log flush waits for its epoch
  * checkpoint.
  */
-export interface DiskSemaphores {
+interface DiskSemaphores {
   readonly smallFiles: DiskSemaphore;
   readonly logs: DiskSemaphore;
 }

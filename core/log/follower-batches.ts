@@ -9,7 +9,7 @@ import { type Rejected, rejected } from './append-result.ts';
  * The CRC is checked, because the bytes came over the network. Selection stops at a truncated batch, or at one with an
  * epoch above the leader's.
  */
-export interface FollowerBatches {
+interface FollowerBatches {
   readonly kind: 'batches';
   /** The length of the valid prefix. */
   readonly bytes: number;

@@ -10,10 +10,10 @@ import type { ManagedLogs } from './managed-logs.ts';
  * Invariant: an offline directory is not written, and a log that failed to open is in no checkpoint. A failed write is
  * reported and does not stop the others.
  */
-export type CheckpointKind = (typeof KINDS)[number];
+type CheckpointKind = (typeof KINDS)[number];
 const KINDS = ['recoveryPoints', 'logStarts', 'highWatermarks'] as const;
 
-export interface LogCheckpointsOptions {
+interface LogCheckpointsOptions {
   readonly clock: Clock;
   readonly directories: readonly LogDirectory[];
   readonly managed: ManagedLogs;

@@ -42,12 +42,12 @@ export function cleanerSettingsOf(number: NumberOf, isEnabled: boolean): Cleaner
 
 export const DEFAULT_CLEANER_SETTINGS: CleanerSettings = cleanerSettingsOf(defaultNumber, true);
 
-export interface CleanableLog {
+interface CleanableLog {
   readonly log: Log;
   readonly directory: LogDirectory;
 }
 
-export interface LogCleanerOptions {
+interface LogCleanerOptions {
   readonly clock: Clock;
   readonly directories: readonly LogDirectory[];
   readonly logs: () => Iterable<CleanableLog>;

@@ -26,7 +26,7 @@ import type { Segment } from './segment.ts';
  * | rename old segments to .deleted, and .swap to its final name | any part of that | completes the swap |
  * | fsync the directory | new segment, .deleted | deletes .deleted |
  */
-export interface CleaningOptions {
+interface CleaningOptions {
   readonly nowMs: number;
   /** log.cleaner.dedupe.buffer.size */
   readonly dedupeBufferBytes: number;

@@ -9,9 +9,9 @@ import { type ConfigDefinition, type ConfigValue, parseConfig } from '../config/
  * - Values in the metadata image were validated here before they were written, so `logConfigOf` cannot fail on them.
  * - In a LogConfig, "no limit" is `-1` for retention and `Number.MAX_SAFE_INTEGER` elsewhere.
  */
-export type CleanupPolicy = 'delete' | 'compact';
-export type MessageTimestampType = 'CreateTime' | 'LogAppendTime';
-export type TopicCompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
+type CleanupPolicy = 'delete' | 'compact';
+type MessageTimestampType = 'CreateTime' | 'LogAppendTime';
+type TopicCompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
 export interface LogConfig {
   /** segment.bytes */

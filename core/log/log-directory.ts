@@ -21,7 +21,7 @@ import type { Log } from './log.ts';
  *
  * Invariant: between `open` and `close`, no other process has it open and the clean shutdown file does not exist.
  */
-export interface MetaProperties {
+interface MetaProperties {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly directoryId: string;

@@ -11,7 +11,7 @@ const OPENING_TRIES_MAX = 10;
  * A directory with a disk error is reported and skipped, as long as another is usable. Startup fails if a directory is
  * locked or belongs to another broker, or if the metadata log directory is unusable.
  */
-export interface LogDirsOptions {
+interface LogDirsOptions {
   readonly files: Files;
   readonly random: Random;
   /** log.dirs */

@@ -12,7 +12,7 @@ import type { Segment } from './segment.ts';
  * during an fsync share the next one. The active segment's indexes are not flushed, because recovery rebuilds them. A
  * flush waits out a transient file descriptor shortage.
  */
-export interface FlushedLog {
+interface FlushedLog {
   readonly directory: string;
   readonly logEndOffset: number;
   /** At least one while the log is online. */

@@ -29,7 +29,7 @@ export type LogState = Omit<
 >;
 
 /** The parts of the log manager that loading needs. `name` is the name of a partition directory. */
-export interface LoadContext {
+interface LoadContext {
   readonly options: LogManagerOptions;
   readonly managed: ManagedLogs;
   readonly moves: LogMoves;

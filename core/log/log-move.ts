@@ -13,7 +13,7 @@ import type { LogDirectory } from './log-directory.ts';
  *
  * After each chunk the move pauses for as long as the chunk took, or longer if the throttle requires.
  */
-export interface LogMoveOptions {
+interface LogMoveOptions {
   readonly clock: Clock;
   readonly current: Log;
   readonly future: Log;

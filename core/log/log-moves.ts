@@ -13,7 +13,7 @@ import { LogMove } from './log-move.ts';
  * Invariant: a future log is stored in `<topic>-<partition>.<uid>-future` until the swap. The old directory is deleted
  * once the new one is durable. A crash in between leaves two directories, and the next startup keeps the longer log.
  */
-export interface MovableLog {
+interface MovableLog {
   readonly log: Log;
   readonly topicId: string | null;
 }
@@ -21,7 +21,7 @@ export interface MovableLog {
 /** The outcome of a request to move a partition. */
 export type MoveRequest = 'begun' | 'alreadyThere' | 'unknownDirectory' | 'offline' | 'cordoned' | 'unknownPartition';
 
-export interface LogMovesOptions {
+interface LogMovesOptions {
   readonly files: Files;
   readonly clock: Clock;
   readonly random: Random;

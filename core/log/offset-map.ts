@@ -8,7 +8,7 @@ import { hash } from 'node:crypto';
  * Keys can be long, so only the first 16 bytes of their SHA-256 are stored. A collision would merge two keys, but is
  * infeasible to find. The table uses open addressing with linear probing, and never touches the memory of unused slots.
  */
-export const SLOT_BYTES = 24;
+const SLOT_BYTES = 24;
 const DIGEST_WORDS = 4;
 
 export class OffsetMap {

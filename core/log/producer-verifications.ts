@@ -21,7 +21,7 @@ export interface Verification {
 }
 
 /** The producer and batch to verify. `baseSequence` is −1 for offset commits. */
-export interface WriteToVerify {
+interface WriteToVerify {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly baseSequence: number;

@@ -12,9 +12,9 @@ import { WireError } from '../protocol/wire-error.ts';
  * The delete horizon (KIP-534) is the time after which tombstones and the markers of empty transactions may be removed.
  * It is stored in the base timestamp field, so setting it rewrites the timestamp deltas.
  */
-export type RetainRecord = (key: Buffer | null, offset: number, hasValue: boolean) => boolean;
+type RetainRecord = (key: Buffer | null, offset: number, hasValue: boolean) => boolean;
 
-export interface FilterOptions {
+interface FilterOptions {
   readonly retain: RetainRecord;
   /** The horizon to set if the batch has none and either retains a tombstone or has `needsHorizon`. */
   readonly deleteHorizonMs: number;

@@ -23,9 +23,7 @@ import { restoreTails } from './producer-tails.ts';
 import { type SealedSegment, Segment } from './segment.ts';
 import type { SegmentHandles } from './segment-handles.ts';
 
-export { removeSegmentFiles };
-
-export interface LoadOptions {
+interface LoadOptions {
   readonly files: Files;
   readonly directory: string;
   readonly config: LogConfig;

@@ -2,7 +2,7 @@ import type { LogConfig } from './log-config.ts';
 import type { Segment } from './segment.ts';
 
 /** The offsets and size of a log. */
-export interface LogBounds {
+interface LogBounds {
   readonly logStartOffset: number;
   readonly highWatermark: number;
   readonly logEndOffset: number;

@@ -16,7 +16,7 @@ export interface HandleHolder {
   giveUpHandle(): File | null;
 }
 
-export const SEGMENT_HANDLES_MAX = 8_192;
+const SEGMENT_HANDLES_MAX = 8_192;
 /** The delay between eviction and close. It is far longer than a response takes from read to send. */
 const GRACE_MS = 1_000;
 /** The fraction of handles that is evicted during a shortage. */

@@ -28,7 +28,7 @@ import { NO_TIMESTAMP, TimeIndex, type TimestampOffset } from './time-index.ts';
  *
  * A segment does not assign offsets, validate batches or decide when to roll.
  */
-export interface BatchPosition {
+interface BatchPosition {
   readonly position: number;
   readonly bytes: number;
   readonly baseOffset: number;
@@ -36,7 +36,7 @@ export interface BatchPosition {
 }
 
 /** A position between two batches. */
-export interface BatchBoundary {
+interface BatchBoundary {
   readonly position: number;
   /** No later batch has a lower offset. */
   readonly nextOffset: number;

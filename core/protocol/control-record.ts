@@ -28,7 +28,7 @@ export type ControlType = (typeof ControlType)[keyof typeof ControlType];
 const KEY_VERSION = 0;
 const END_TXN_VERSION = 0;
 
-export interface EndTxnMarker {
+interface EndTxnMarker {
   readonly type: typeof ControlType.ABORT | typeof ControlType.COMMIT;
   readonly coordinatorEpoch: number;
 }

@@ -7,7 +7,7 @@
  * Some labs record client errors in their histories. Changing the message of an error that they can meet changes the
  * history hashes of replay tokens.
  */
-export interface KafkaError {
+interface KafkaError {
   readonly name: ErrorName;
   readonly code: number;
   readonly retriable: boolean;

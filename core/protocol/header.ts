@@ -23,7 +23,7 @@ export interface RequestHeader {
 }
 
 export type RequestHeaderVersion = 1 | 2;
-export type ResponseHeaderVersion = 0 | 1;
+type ResponseHeaderVersion = 0 | 1;
 
 export function requestHeaderVersion(api: Api, apiVersion: number): RequestHeaderVersion {
   return api.request.isFlexible(apiVersion) ? 2 : 1;

@@ -29,7 +29,7 @@ export interface BatchOptions {
   readonly bytesInitial?: number;
 }
 
-export interface HeaderInput {
+interface HeaderInput {
   readonly key: string;
   readonly value: Uint8Array | null;
 }

@@ -211,7 +211,7 @@ export class RecordBatch {
 }
 
 /** The fields of a batch header. */
-export interface BatchHeader {
+interface BatchHeader {
   readonly baseOffset: number;
   readonly partitionLeaderEpoch: number;
   readonly compression: CompressionType;

@@ -10,7 +10,7 @@ import { WireError } from './wire-error.ts';
  * Undecodable data is CORRUPT_MESSAGE. A batch that breaks a rule is INVALID_RECORD or INVALID_TIMESTAMP, with the
  * offending records. The caller checks the CRC, size limits, producer sequence and control flag.
  */
-export interface RecordRules {
+interface RecordRules {
   /** The topic is compacted, so records without a key are rejected. */
   readonly isCompacted?: boolean;
   /** The allowed timestamp range. −1 (no timestamp) is always accepted. Omit the range for LogAppendTime. */
@@ -20,7 +20,7 @@ export interface RecordRules {
   readonly decompressedBytesMax?: number;
 }
 
-export type RecordsVerdict =
+type RecordsVerdict =
   | {
       readonly kind: 'valid';
       /**

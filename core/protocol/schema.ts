@@ -20,10 +20,10 @@ import { type ExternalBytes, Writer, ZERO_UUID } from './writer.ts';
  * - A field that a version lacks is never written, and decodes to its default.
  * - `tag` declares a tagged field of the flexible versions (KIP-482). Unknown tags are skipped.
  */
-export type Versions = `${number}+` | `${number}-${number}` | `${number}` | 'none';
+type Versions = `${number}+` | `${number}-${number}` | `${number}` | 'none';
 
 /** The structure of a field, for code that walks a schema, such as tests and printers. */
-export type Shape =
+type Shape =
   | { readonly kind: 'primitive'; readonly name: PrimitiveName }
   | { readonly kind: 'array'; readonly element: Fields | AnyField }
   | { readonly kind: 'struct'; readonly fields: Fields };
@@ -41,7 +41,7 @@ export type PrimitiveName =
   | 'bytes'
   | 'records';
 
-export interface Field<Out, In = Out, Required extends boolean = boolean> {
+interface Field<Out, In = Out, Required extends boolean = boolean> {
   readonly versions: Versions;
   readonly nullable: Versions | undefined;
   readonly tag: number | undefined;
@@ -158,7 +158,6 @@ export const uint16 = fixed<number>('uint16', 2, 0, (w, v) => w.uint16(v), (r) =
 // biome-ignore format: one line a type
 export const int32 = fixed<number>('int32', 4, 0, (w, v) => w.int32(v), (r) => r.int32());
 // biome-ignore format: one line a type
-export const uint32 = fixed<number>('uint32', 4, 0, (w, v) => w.uint32(v), (r) => r.uint32());
 // biome-ignore format: one line a type
 export const int64 = fixed<number>('int64', 8, 0, (w, v) => w.int64(v), (r) => r.int64());
 /** For values that need all 64 bits, such as hashes. */
@@ -180,7 +179,7 @@ type RecordsField = Field<Buffer | null, RecordsInput, false>;
  * Record batches, back to back: decoded as a view of the frame; encoded from parts that are not copied (buffers, file
  * slices).
  */
-export type RecordsInput = Uint8Array | readonly (Uint8Array | ExternalBytes)[] | null;
+type RecordsInput = Uint8Array | readonly (Uint8Array | ExternalBytes)[] | null;
 
 /** Nullable by default. In a non-nullable version, null is written as empty. */
 export function records(

@@ -9,7 +9,7 @@ import { constants, createGunzip, createZstdDecompress, gzipSync, zstdCompressSy
  *
  * Invariant: no input affects the next. The context is reset before each use, and replaced after a failure.
  */
-export interface ZlibCodec {
+interface ZlibCodec {
   /** Undefined if the runtime has no stream for the codec. */
   readonly createStream: (() => object) | undefined;
   readonly compress: (bytes: Buffer) => Buffer;

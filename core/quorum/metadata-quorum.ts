@@ -44,7 +44,7 @@ import { type Voter, type VoterListener, VoterSet } from './voters.ts';
  * - The state machine sees only committed batches, in the same order on every node.
  * - A broken invariant or a disk failure removes this node from the quorum (`onFatal`). Nothing is written afterward.
  */
-export interface MetadataQuorumOptions {
+interface MetadataQuorumOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly files: Files;

@@ -6,7 +6,7 @@ import type { VoterListener, VoterSet } from './voters.ts';
  * Where the other members of the quorum listen. An address comes from the configuration, from the latest VotersRecord,
  * or from a message that names the leader. A new node knows only the bootstrap servers, but not their node ids.
  */
-export interface PeerAddressesOptions {
+interface PeerAddressesOptions {
   readonly nodeId: number;
   readonly staticVoters: VoterSet;
   readonly bootstrapServers: readonly Address[];

@@ -40,7 +40,7 @@ const NOTHING = Buffer.alloc(0);
 const PARTITION = 0;
 
 /** A request, or an error code: of the whole response or of its partition. */
-export type Decoded<T> = { readonly request: T } | { readonly errorCode: number };
+type Decoded<T> = { readonly request: T } | { readonly errorCode: number };
 export type DecodedForVoter<T> = Decoded<T> | { readonly partitionErrorCode: number };
 
 function isOtherCluster(me: Me, clusterId: string | null): boolean {

@@ -33,7 +33,7 @@ import type {
 import type { Snapshots } from './snapshots.ts';
 
 /** Serves the requests of other nodes: decodes each one, passes it to the Raft core, and encodes the response. */
-export interface PeerRequestsParts {
+interface PeerRequestsParts {
   readonly me: Me;
   readonly raft: Raft;
   readonly driver: RaftDriver;

@@ -4,7 +4,7 @@ import type { Me } from './peer-messages.ts';
 import type { Raft } from './raft.ts';
 
 /** The response to DescribeQuorum. Only the leader knows the replicas. */
-export interface ReplicaDescription {
+interface ReplicaDescription {
   readonly replicaId: number;
   readonly directoryId: string;
   /** −1 until its first fetch. */

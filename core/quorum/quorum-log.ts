@@ -32,7 +32,7 @@ export const BATCH_BYTES_MAX = defaultNumber('internal.metadata.max.batch.size.i
 const LEADER_EPOCH_CHECKPOINT = 'leader-epoch-checkpoint';
 const READ_BYTES = 1024 * 1024;
 
-export interface QuorumLogOptions {
+interface QuorumLogOptions {
   readonly files: Files;
   readonly clock: Clock;
   readonly random: Random;

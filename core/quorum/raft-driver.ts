@@ -7,7 +7,7 @@ import type { Effect, ElectionState, RaftEvent } from './raft-events.ts';
  *
  * Invariants: later events and effects wait while the election state is being flushed. The driver stops after an error.
  */
-export interface RaftDriverOptions {
+interface RaftDriverOptions {
   readonly clock: Clock;
   readonly raft: Raft;
   readonly persist: (election: ElectionState) => Promise<void>;

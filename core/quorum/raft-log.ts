@@ -26,7 +26,7 @@ export interface RaftLog {
   readonly latestVoters?: VotersEntry | null;
 }
 
-export type FetchPosition =
+type FetchPosition =
   | { readonly kind: 'valid' }
   /** The fetcher's log diverges: `end` is where the largest common epoch ends in this log. */
   | { readonly kind: 'diverging'; readonly end: OffsetAndEpoch }

@@ -21,7 +21,7 @@ import type { VoterSet } from './voters.ts';
  * - The epoch and the high watermark never decrease, and a node votes once per epoch.
  * - The epoch and vote are persisted before anything that depends on them is sent: `step` always puts `persist` first.
  */
-export interface RaftOptions {
+interface RaftOptions {
   readonly self: number;
   /** The id of this node's metadata log directory. */
   readonly directoryId?: string;

@@ -11,7 +11,7 @@ import type { StateMachine } from './state-machine.ts';
  *
  * Invariant: one snapshot is written at a time. The latest snapshot is kept, and so is the log after the oldest one.
  */
-export interface SnapshotScheduleOptions {
+interface SnapshotScheduleOptions {
   readonly clock: Clock;
   readonly settings: QuorumSettings;
   readonly stateMachine: StateMachine;

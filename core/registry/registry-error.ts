@@ -25,7 +25,7 @@ const CODES = {
   storeFailed: 50001,
 } as const;
 
-export type RegistryErrorKind = keyof typeof CODES;
+type RegistryErrorKind = keyof typeof CODES;
 
 export class RegistryError extends Error {
   readonly kind: RegistryErrorKind;

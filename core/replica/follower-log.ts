@@ -11,13 +11,13 @@ import type { DivergingEpoch } from './partition-read.ts';
  *   is logged, because it means an unclean election or a lost disk.
  * - Records are appended under the epoch in which they were fetched. A batch with a later epoch is rejected.
  */
-export interface FetchedRecords {
+interface FetchedRecords {
   readonly records: Buffer | null;
   readonly highWatermark: number;
   readonly logStartOffset: number;
 }
 
-export type TakenRecords =
+type TakenRecords =
   /** With flush.messages, the next fetch must wait for `flushed`. */
   | { readonly kind: 'taken'; readonly flushed: Promise<void> | null }
   /** Fetching them again may help. */

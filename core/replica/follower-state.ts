@@ -7,7 +7,7 @@
 export const UNKNOWN_OFFSET = -1;
 const NEVER = Number.NEGATIVE_INFINITY;
 
-export interface FollowerFetch {
+interface FollowerFetch {
   readonly fetchOffset: number;
   readonly logStartOffset: number;
   readonly brokerEpoch: number;

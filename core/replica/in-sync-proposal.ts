@@ -12,7 +12,7 @@ import type { InSyncReplicaChange, InSyncReplicaResult, ReplicaContext } from '.
 const RETRY_MS = 100;
 
 /** The partition whose leader proposes. */
-export interface ProposingPartition {
+interface ProposingPartition {
   readonly topicId: string;
   readonly topic: string;
   readonly partition: number;

@@ -14,7 +14,7 @@ export interface ReadingFollower {
 }
 
 /** From where a client fetches, and the leader epochs that it knows. */
-export interface FetchPosition {
+interface FetchPosition {
   readonly fetchOffset: number;
   /** −1: not given. */
   readonly currentLeaderEpoch: number;

@@ -2,7 +2,7 @@ import type { LeaderEpochEntry } from '../log/leader-epochs.ts';
 import type { Leadership } from './leadership.ts';
 
 /** The state of a partition, for inspection. */
-export interface FollowerSnapshot {
+interface FollowerSnapshot {
   readonly brokerId: number;
   readonly logStartOffset: number;
   readonly logEndOffset: number;

@@ -39,7 +39,7 @@ import type { ReadableReplica } from './replica-selector.ts';
  *
  * ISR changes are in `in-sync-proposal.ts`. The follower side is in `follower-log.ts` and `replica-fetcher.ts`.
  */
-export interface AppendOutcome {
+interface AppendOutcome {
   readonly result: AppendResult;
   /** With flush.messages: the append may be acknowledged once this has resolved. */
   readonly flushed: Promise<void> | null;
@@ -47,7 +47,7 @@ export interface AppendOutcome {
   readonly tenure: number;
 }
 
-export interface PartitionOptions {
+interface PartitionOptions {
   readonly topic: string;
   readonly partition: number;
   readonly topicId: string;
@@ -57,7 +57,7 @@ export interface PartitionOptions {
 }
 
 /** How a change of the metadata affects this broker's role. */
-export type RoleChange = 'elected' | 'resigned' | 'unchanged';
+type RoleChange = 'elected' | 'resigned' | 'unchanged';
 
 export class Partition {
   readonly topic: string;

@@ -20,7 +20,7 @@ import { keyOf, type Partition } from './partition.ts';
  * - A partition error delays or stops only that partition. A connection error delays all.
  * - After a truncation, nothing is appended until it is flushed, so that truncated records cannot reappear.
  */
-export type SendToBroker = <Req extends Fields, Res extends Fields>(
+type SendToBroker = <Req extends Fields, Res extends Fields>(
   brokerId: number,
   api: Api<Req, Res>,
   body: RequestInput<Api<Req, Res>>,
@@ -40,7 +40,7 @@ export interface FetcherOptions {
 }
 
 /** follower.replication.throttled.rate */
-export interface FollowerThrottle {
+interface FollowerThrottle {
   /** How long the partition must not be fetched; 0: it may be fetched now. */
   waitMs(partition: Partition): number;
   record(partition: Partition, bytes: number): void;

@@ -7,7 +7,7 @@ import { type FetcherOptions, ReplicaFetcher } from './replica-fetcher.ts';
  * Invariant: at most one fetcher follows a partition, and it is one of its leader's. Idle fetchers are kept, as their
  * number is bounded by that of the brokers.
  */
-export interface ReplicaFetchersOptions extends FetcherOptions {
+interface ReplicaFetchersOptions extends FetcherOptions {
   /** num.replica.fetchers. It is dynamic, so it is read at each use. */
   fetchersPerBroker(): number;
 }

@@ -13,7 +13,7 @@ import { Partition } from './partition.ts';
  *   objects.
  * - A partition is fetched exactly while another broker leads it.
  */
-export interface PartitionLogs {
+interface PartitionLogs {
   /**
    * Opens or creates a partition's log, in the assigned log directory if there is one. On a failed disk the log is
    * offline.
@@ -30,14 +30,14 @@ export interface ReplicaToHold extends Leadership {
 }
 
 /** Implemented by `ReplicaFetchers`. */
-export interface Followers {
+interface Followers {
   follow(partition: Partition): void;
   unfollow(partition: Partition): void;
   close(): void;
 }
 
 /** Present only in a cluster. A standalone broker has no leaders to follow and no ISR changes. */
-export interface Replication {
+interface Replication {
   readonly clock: Clock;
   readonly fetchers: Followers;
   readonly brokers: BrokersView;
@@ -49,7 +49,7 @@ export interface Replication {
   onProblem(message: string): void;
 }
 
-export interface HeldChange {
+interface HeldChange {
   /** New on this broker. */
   readonly opened: readonly Partition[];
   /** This broker became their leader; includes new ones. */

@@ -23,7 +23,7 @@ const SIZE_BYTES = 4;
 
 export type Ownership = 'borrowed' | 'leased' | 'owned';
 
-export interface FrameAssemblerOptions {
+interface FrameAssemblerOptions {
   readonly frameBytesMin: number;
   readonly frameBytesMax: number;
   readonly ownership: Ownership;

@@ -12,7 +12,7 @@ import { RpcError } from './rpc-error.ts';
  * Invariants: there is one connection per node and channel, so that a long poll cannot delay urgent requests. Requests
  * are never retried here, because only the caller knows whether that is safe.
  */
-export interface NodeLinksOptions extends Partial<LinkOptions> {
+interface NodeLinksOptions extends Partial<LinkOptions> {
   /** Returns null if the address is unknown. */
   readonly addressOf: (nodeId: number) => Address | null;
 }

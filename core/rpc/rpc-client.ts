@@ -79,7 +79,7 @@ export interface SendOptions<Response = unknown> {
   readonly onResponse?: ((response: Response) => void) | undefined;
 }
 
-export interface VersionRange {
+interface VersionRange {
   readonly minVersion: number;
   readonly maxVersion: number;
 }

@@ -2,7 +2,7 @@
  * The ways a call can fail without a Kafka error code. `outcome` tells the caller whether a retry is safe: `not-sent`
  * if the broker never saw the request, `unknown` if it may have executed it.
  */
-export type RpcErrorKind =
+type RpcErrorKind =
   /** The connection could not be opened. */
   | 'connect-failed'
   /** SASL authentication or the TLS handshake failed. Retrying does not help. */

@@ -15,7 +15,7 @@ import { REQUEST_BYTES_MIN } from './request-codec.ts';
  *   or it is waiting for a connection slot. TCP then applies backpressure, and no buffer grows.
  * - A connection that is idle for `idleMsMax` is closed, unless it has a parked request.
  */
-export interface ServerConnectionLimits {
+interface ServerConnectionLimits {
   readonly frameBytesMax: number;
   /** connections.max.idle.ms, or -1 to disable the timeout. */
   readonly idleMsMax: number;
@@ -35,7 +35,7 @@ export type Reply =
 /** `frame` is valid only during the call. Returning a promise parks the request. Throwing closes the connection. */
 export type RequestHandler = (frame: Buffer, connection: ServerConnection) => Reply | Promise<Reply>;
 
-export interface ServerConnectionEvents {
+interface ServerConnectionEvents {
   onClose(connection: ServerConnection, reason: string): void;
 }
 

@@ -10,7 +10,7 @@ import { parseJavaProperties } from '../support/java-properties.ts';
 import { compileJavaRegex } from './java-regex.ts';
 import { isSecretSetting, isSecuritySetting, type SettingProblem } from './setting-support.ts';
 
-export interface ResolvedSettings {
+interface ResolvedSettings {
   /** Settings with a problem are left out. */
   readonly values: Map<string, string>;
   readonly problems: readonly SettingProblem[];

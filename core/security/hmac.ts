@@ -11,7 +11,7 @@ export interface Digest {
 }
 
 /** Returns an HMAC function for a fixed key. Each call returns a new Buffer. */
-export function hmacWith({ name, blockBytes }: Digest, key: Uint8Array): (text: Uint8Array) => Buffer {
+function hmacWith({ name, blockBytes }: Digest, key: Uint8Array): (text: Uint8Array) => Buffer {
   const block = Buffer.alloc(blockBytes);
   block.set(key.length > blockBytes ? hash(name, key, 'buffer') : key);
   const [inner, outer] = [0x36, 0x5c].map((pad) => Buffer.from(block.map((byte) => byte ^ pad))) as [Buffer, Buffer];

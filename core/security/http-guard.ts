@@ -1,7 +1,7 @@
 /** Keeps other web pages from using a local HTTP server. Callers also check Host, with `isLoopbackName`. */
 type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
-export interface CrossSiteOptions {
+interface CrossSiteOptions {
   /** Whether a reverse proxy may have rewritten Host. */
   readonly isProxied?: boolean;
   /** Whether the request is a navigation that a link on another site may start. */

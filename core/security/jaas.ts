@@ -15,10 +15,9 @@ export interface JaasConfig {
   readonly options: ReadonlyMap<string, string>;
 }
 
-export type ParsedJaas =
-  { readonly ok: true; readonly config: JaasConfig } | { readonly ok: false; readonly problem: string };
+type ParsedJaas = { readonly ok: true; readonly config: JaasConfig } | { readonly ok: false; readonly problem: string };
 
-export type ParsedJaasFile =
+type ParsedJaasFile =
   | { readonly ok: true; readonly sections: ReadonlyMap<string, readonly JaasConfig[]> }
   | { readonly ok: false; readonly problem: string };
 

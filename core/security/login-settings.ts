@@ -15,8 +15,6 @@ import type { SettingsLookup } from './tls-settings.ts';
 export const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
 export type Mechanism = (typeof MECHANISMS)[number];
 
-export type { LoginPorts, ParsedLogin };
-
 const JAAS = 'sasl.jaas.config';
 
 export function isMechanism(name: string): name is Mechanism {

@@ -77,8 +77,8 @@ const VALUES: ReadonlyMap<string, readonly string[]> = new Map(
   }),
 );
 
-export const KERBEROS_UNSUPPORTED = 'Kerberos (GSSAPI) is not supported';
-export const MSK_IAM_UNSUPPORTED =
+const KERBEROS_UNSUPPORTED = 'Kerberos (GSSAPI) is not supported';
+const MSK_IAM_UNSUPPORTED =
   'IAM authentication for Amazon MSK (AWS_MSK_IAM) is not supported. Use SCRAM-SHA-512 or mutual TLS';
 
 /** The explanation for a well-known mechanism, login module or handler that is not supported; otherwise null. */

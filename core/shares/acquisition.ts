@@ -41,7 +41,7 @@ interface Place {
   readonly nextOffset: number;
 }
 
-export interface Acquired {
+interface Acquired {
   readonly ranges: AcquiredRange[];
   readonly startOffset: number;
   readonly nextOffset: number;

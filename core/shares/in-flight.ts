@@ -8,7 +8,7 @@ import type { StateBatch, StoredDeliveryState } from './persister.ts';
  * Invariants: runs are ascending and do not overlap. Exactly the acquired runs have a member and a lock. Offsets
  * between runs have no record in the log.
  */
-export type DeliveryState = 'available' | 'acquired' | 'acknowledged' | 'archived';
+type DeliveryState = 'available' | 'acquired' | 'acknowledged' | 'archived';
 
 /**
  * The range that was first acquired together. If its deliveries keep failing, it is redelivered in ever smaller parts.

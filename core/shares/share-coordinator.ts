@@ -42,7 +42,7 @@ export interface ShareCoordinatorConfig {
   readonly coldSnapshotIntervalMs: number;
 }
 
-export interface ShareCoordinatorParts {
+interface ShareCoordinatorParts {
   readonly clock: Clock;
   readonly config: ShareCoordinatorConfig;
   readonly partitionExists: (topicId: string, partition: number) => boolean;

@@ -48,7 +48,7 @@ export interface AcknowledgementBatch {
   readonly acknowledgeTypes: readonly number[];
 }
 
-export type AcknowledgeResult =
+type AcknowledgeResult =
   | { readonly kind: 'rejected'; readonly errorCode: number; readonly errorMessage: string }
   /** A null transition means that nothing needs to be persisted. */
   | { readonly kind: 'accepted'; readonly transition: Transition | null };

@@ -11,7 +11,7 @@ import { ErrorCode } from '../protocol/errors.ts';
  * Invariant: a member has at most one session per group. Its epoch is the one that the next request must have, and
  * wraps from 2^31−1 to 1. Sessions beyond group.share.max.share.sessions are rejected.
  */
-export const INITIAL_EPOCH = 0;
+const INITIAL_EPOCH = 0;
 export const FINAL_EPOCH = -1;
 const EPOCH_MAX = 0x7fff_ffff;
 
@@ -75,7 +75,7 @@ export class ShareSession {
   }
 }
 
-export interface SessionRequest {
+interface SessionRequest {
   readonly groupId: string;
   readonly memberId: string;
   readonly epoch: number;

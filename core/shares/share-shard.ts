@@ -34,7 +34,7 @@ export interface ShareStateLog extends LedLog {
   forgetBefore(offset: number): void;
 }
 
-export interface ShareShardParts {
+interface ShareShardParts {
   readonly log: ShareStateLog;
   readonly clock: Clock;
   readonly updatesPerSnapshot: number;

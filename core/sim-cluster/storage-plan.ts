@@ -6,7 +6,7 @@
 import type { Random } from '../ports/random.ts';
 import { LOG_DAMAGES, type LogDamage } from './disk-damage.ts';
 
-export type Damage = LogDamage | 'empty-disk' | 'none';
+type Damage = LogDamage | 'empty-disk' | 'none';
 
 /**
  * | outage | what goes down |
@@ -16,7 +16,7 @@ export type Damage = LogDamage | 'empty-disk' | 'none';
  * | stop-all-lagging | one node, which then misses records and metadata; later the rest |
  * | last-standing | the other brokers stop, and the victim loses power and returns first |
  */
-export type Outage = 'stop' | 'kill' | 'power-cut' | 'stop-all' | 'kill-all' | 'stop-all-lagging' | 'last-standing';
+type Outage = 'stop' | 'kill' | 'power-cut' | 'stop-all' | 'kill-all' | 'stop-all-lagging' | 'last-standing';
 
 export interface Episode {
   /** The topic's cleanup.policy while records are written, and during the outage. */

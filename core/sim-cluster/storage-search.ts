@@ -22,7 +22,7 @@ import type { OffsetRange } from './disk-damage.ts';
 import { drawStoragePlan, type Episode, type Policy, type StoragePlan } from './storage-plan.ts';
 import { type SimTestCluster, withCluster } from './test-cluster.ts';
 
-export interface StorageViolation {
+interface StorageViolation {
   readonly name: string;
   readonly text: string;
 }

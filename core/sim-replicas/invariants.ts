@@ -16,7 +16,7 @@ import type { TestController } from './test-controller.ts';
  * - logIsReadable: every log can be read to its end without a corrupt batch.
  * - ackedIsCommitted: an acknowledged record is below a high watermark, at its offset, and in min.insync.replicas logs.
  */
-export interface StoredRecord {
+interface StoredRecord {
   readonly id: string;
   readonly epoch: number;
 }

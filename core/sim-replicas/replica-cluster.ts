@@ -8,7 +8,7 @@ import { TestController } from './test-controller.ts';
 
 export const NODES = [1, 2, 3];
 
-export interface ReplicaClusterOptions {
+interface ReplicaClusterOptions {
   /** The replica assignments of topic `t`. */
   readonly assignments: readonly (readonly number[])[];
   readonly config: Partial<LogConfig>;

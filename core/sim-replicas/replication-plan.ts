@@ -16,7 +16,7 @@ export interface PlanOptions {
   readonly kind: PlanKind;
 }
 
-export interface PlanResult {
+interface PlanResult {
   readonly acked: number;
   readonly faults: readonly string[];
   readonly events: number;

@@ -1,14 +1,14 @@
 /** Quotes text for the commands that mqlab prints or runs. */
 
 /** `windows` is PowerShell. Its commands also work in the Command Prompt, unless they have single quotes. */
-export type Shell = 'posix' | 'windows';
+type Shell = 'posix' | 'windows';
 
 /** PowerShell also takes typographic quotation marks for quotes. */
 const WINDOWS_DOUBLE_QUOTABLE = /^[^"$`“”„\r\n]*(?<!\\)$/;
 const WINDOWS_SINGLE_QUOTE = /['‘’‚‛]/g;
 
 /** The shell into which the user will paste a command. Git Bash sets `SHELL`. */
-export function userShell(): Shell {
+function userShell(): Shell {
   return globalThis.process?.platform === 'win32' && process.env.SHELL === undefined ? 'windows' : 'posix';
 }
 

@@ -7,7 +7,7 @@
 import { UsageError } from './usage-error.ts';
 
 /** Given by the commands that have `--encoding`, so that an error can name the flag. */
-export interface EncodingFlag {
+interface EncodingFlag {
   readonly encoding: string | undefined;
 }
 

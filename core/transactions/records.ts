@@ -37,7 +37,7 @@ const TransactionLogValue = message(
   },
 );
 
-export interface TransactionRecord {
+interface TransactionRecord {
   readonly transactionalId: string;
   /** Null for a tombstone. */
   readonly value: Transaction | null;

@@ -30,7 +30,7 @@ export interface TransactionCoordinatorConfig {
   readonly transactionVersion: () => number;
 }
 
-export interface TransactionFilter {
+interface TransactionFilter {
   /** An empty list matches all. */
   readonly states: readonly string[];
   readonly producerIds: readonly number[];

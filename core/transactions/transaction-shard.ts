@@ -22,7 +22,7 @@ import {
  * its client has timed out with COORDINATOR_NOT_AVAILABLE. A prepared transaction is continued until it is complete, if
  * necessary by the next leader. After `close` nothing has an effect.
  */
-export interface TransactionShardParts {
+interface TransactionShardParts {
   readonly log: CoordinatorLog;
   readonly clock: Clock;
   /** The partition's leader epoch. Markers carry it, so that those of an older coordinator are rejected. */

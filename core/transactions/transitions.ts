@@ -70,7 +70,7 @@ export interface Answer extends ProducerIdAndEpoch {
   readonly errorCode: number;
 }
 
-export type Decision =
+type Decision =
   /** Nothing is stored. */
   | { readonly kind: 'answer'; readonly answer: Answer }
   | { readonly kind: 'needsProducerId' }

@@ -20,7 +20,7 @@ import { maskerOf } from '../check/service/secrets/sources.ts';
 import { optionsHash, parseToken } from '../check/service/setup/token.ts';
 import { seal, unseal } from './check-seal.ts';
 
-export interface SavedOptions {
+interface SavedOptions {
   readonly key: string;
   readonly path: string;
   /** A secret is in no environment variable, so a replay can get it only from the file. */

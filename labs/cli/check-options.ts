@@ -14,8 +14,6 @@ import { savedOptions } from './check-cache.ts';
 import { existingConfig, fileOptions, keyOf, pairsIn } from './check-file.ts';
 import { withIsolationOfFiles, withIsolationOfToken } from './check-replay.ts';
 
-export { DEFAULT_CONFIG } from './check-file.ts';
-
 export type { Output };
 
 /** A flag has its option's name, unless the table gives it another. Its value is still a text, or a list of them. */

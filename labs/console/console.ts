@@ -20,13 +20,13 @@ import type { Reading } from './records/read-range.ts';
 import { Study } from './study.ts';
 
 /** Client configurations by client type, because each type accepts different settings. */
-export interface ClientSettings {
+interface ClientSettings {
   readonly admin: Readonly<Record<string, string>> & { readonly 'bootstrap.servers': string };
   readonly consumer: Readonly<Record<string, string>>;
   readonly producer: Readonly<Record<string, string>>;
 }
 
-export interface ConsoleOptions {
+interface ConsoleOptions {
   readonly clients: ClientSettings;
   readonly host: string;
   readonly port: number;

@@ -3,7 +3,7 @@ import type { CommitState } from '@mqlab/core/client/admin/lag.ts';
 import type { Trend } from '../kit/monitor/pace.ts';
 import type { PartitionState, Warning } from '../kit/monitor/warnings.ts';
 
-export interface DirView {
+interface DirView {
   readonly path: string;
   readonly error: string | null;
   /** The total size of the replicas in the directory. */

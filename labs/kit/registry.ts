@@ -8,7 +8,7 @@ const LABS = new URL('../catalog/', import.meta.url);
 /** Source in a checkout, compiled in the installed package. */
 const MODULE = `lab${extname(import.meta.url)}`;
 
-export class UnknownLabError extends Error {
+class UnknownLabError extends Error {
   constructor(name: string, known: readonly string[]) {
     super(`Unknown lab "${name}". Available labs: ${known.join(', ') || '(none)'}`);
     this.name = 'UnknownLabError';

@@ -8,8 +8,7 @@ import type { Scenario, Variant } from './lab.ts';
 
 type Usual = 'targets' | 'clients' | 'exercised';
 
-export type ScenarioParts<Plan> = Omit<Scenario<Plan>, 'variant' | 'expected' | Usual> &
-  Partial<Pick<Scenario<Plan>, Usual>>;
+type ScenarioParts<Plan> = Omit<Scenario<Plan>, 'variant' | 'expected' | Usual> & Partial<Pick<Scenario<Plan>, Usual>>;
 
 /** The parts in which the scenarios of a lab differ. */
 export type OwnParts<Plan> = Omit<ScenarioParts<Plan>, 'plan' | 'smaller' | 'describe' | 'run'>;

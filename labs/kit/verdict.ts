@@ -9,11 +9,7 @@
 import type { ClaimVerdict, ExercisedGoal, Measurement, RunVerdict, VerdictRow } from '@mqlab/reports/run-data.ts';
 import type { CheckerName, CheckResult } from './checkers/finding.ts';
 
-export type {
-  ClaimVerdict,
-  ExercisedGoal,
-  RunVerdict,
-} from '@mqlab/reports/run-data.ts';
+export type { RunVerdict } from '@mqlab/reports/run-data.ts';
 
 /** The outcome of one run. */
 export interface RunOutcome {

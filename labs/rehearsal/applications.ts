@@ -33,7 +33,7 @@ const POLL_WORK_MS = 400;
 /** The dispatchers forward the backlog in about this many polls. */
 export const DISPATCHER_POLLS = 50;
 
-export interface Hooks {
+interface Hooks {
   readonly onAssigned: (partitions: readonly unknown[]) => void;
   /** Members read nothing until all have joined and the time runs. */
   readonly hasBegun: () => boolean;

@@ -22,7 +22,7 @@ import { Ledger } from './ledger.ts';
 import { launch, type Running } from './processes.ts';
 import { workFactor } from './traffic.ts';
 
-export interface RehearsalOptions {
+interface RehearsalOptions {
   readonly target: 'local' | 'sim';
   readonly onProgress?: (seconds: number, lag: number) => void;
 }

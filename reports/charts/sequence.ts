@@ -8,7 +8,7 @@ const HEAD_HEIGHT = 30;
 const ROW_HEIGHT = 38;
 const LABEL_SIZE = 12.5;
 
-export interface SequenceStep {
+interface SequenceStep {
   /** A name that is not a lane spans the whole diagram. */
   readonly from: string;
   /** Without it, the step is a note on the lifeline of `from`. */

@@ -7,7 +7,7 @@ import type { Axis, AxisMark } from '../chart-spec.ts';
 import { escapeXml } from '../escape.ts';
 import { chartWidth, color, darkRules, fontFamily, fontSize, toneColor } from './theme.ts';
 
-export type Attributes = Readonly<Record<string, string | number | undefined>>;
+type Attributes = Readonly<Record<string, string | number | undefined>>;
 
 export function element(name: string, attributes: Attributes, content = ''): string {
   const written = Object.entries(attributes)
@@ -174,7 +174,7 @@ function flow(entries: readonly LegendEntry[], widthMax: number): { content: str
   return { content: drawn.join(''), height };
 }
 
-export type Frame = {
+type Frame = {
   readonly title: string;
   readonly source: string;
   readonly legend: readonly LegendEntry[];

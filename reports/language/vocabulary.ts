@@ -50,7 +50,7 @@ const en = {
   },
 };
 
-export type Vocabulary = typeof en;
+type Vocabulary = typeof en;
 
 const zh: Vocabulary = {
   language: 'zh',

@@ -10,7 +10,7 @@ import type { ClaimVerdict } from '../run-data.ts';
 import { countWords } from '../study/count-words.ts';
 import { codeBlockHtml } from './code-html.ts';
 
-export type Tone = 'good' | 'half' | 'bad' | 'open';
+type Tone = 'good' | 'half' | 'bad' | 'open';
 
 export const tones: Readonly<Record<ClaimVerdict, Tone>> = {
   confirmed: 'good',
@@ -34,13 +34,6 @@ export function viewLink(id: string, label: string, language: Language): string 
 /** The anchor of a lab's report. The lab's name alone is not enough, because a question can have the same name. */
 export function reportAnchor(lab: string, language: Language): string {
   return anchor(`report.${lab}`, language);
-}
-
-/** The tone of the first verdict in a text. */
-export function toneOf(markdown: string, language: Language): Tone {
-  const verdicts = Object.entries(wordsOf(language).verdicts) as [ClaimVerdict, string][];
-  const first = /\*\*([^*]+)\*\*/.exec(markdown)?.[1];
-  return tones[verdicts.find(([, word]) => word === first)?.[0] ?? 'inconclusive'];
 }
 
 function parserOf(language: Language): InstanceType<typeof MarkdownIt> {
@@ -92,5 +85,3 @@ export function openingOf(markdown: string, wordsMin = OPENING_WORDS_MIN): strin
   const openings = [...line.matchAll(/[.!?](?=\s)|[。！？]/g)].map(({ index }) => line.slice(0, index + 1));
   return openings.find((opening) => countWords(opening) >= wordsMin) ?? line;
 }
-
-export { escapeXml };

@@ -28,7 +28,7 @@ export type PageDocument = {
   readonly anchors?: ReadonlyMap<string, string>;
 };
 
-export type Heading = { readonly id: string; readonly level: number; readonly text: string };
+type Heading = { readonly id: string; readonly level: number; readonly text: string };
 export type Fragment = { readonly html: string; readonly headings: readonly Heading[] };
 
 /** The verdict of a box that starts with this text. */
@@ -49,7 +49,7 @@ const signClasses: readonly (readonly [sign: string, className: string])[] = [
   [`${verdictSigns.inconclusive} `, 'mute'],
 ];
 
-export function slug(text: string): string {
+function slug(text: string): string {
   const made = text
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]+/gu, '-')

@@ -64,7 +64,7 @@ const scripts = [
   .map((name) => read(`script/${name}.js`))
   .join('\n');
 
-export type Page = {
+type Page = {
   readonly title: string;
   readonly language: Language;
   /** The results that the questions quote. */

@@ -14,10 +14,10 @@ import type { Summary } from '../study/load-questions.ts';
 import { anchor, plain } from './inline-markdown.ts';
 
 /** A prepared session for the question with this id. `say` describes its state and what to try. */
-export type Situation = { readonly question: string; readonly token: string; readonly say: Bilingual };
+type Situation = { readonly question: string; readonly token: string; readonly say: Bilingual };
 
 /** `token` is the starting point, and `way` is a session that reaches the goal. */
-export type Challenge = {
+type Challenge = {
   readonly goal: string;
   readonly title: Bilingual;
   readonly hint: Bilingual;
@@ -34,7 +34,7 @@ type LabControls = {
   readonly loadTitle: Bilingual;
 };
 
-export type PlaygroundContent = {
+type PlaygroundContent = {
   readonly experiments: readonly LabControls[];
   readonly strings: Readonly<Record<string, Bilingual>>;
   readonly situations: readonly Situation[];

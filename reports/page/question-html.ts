@@ -28,7 +28,7 @@ import { responsiveChart } from './markdown-page.ts';
 import { experimentLink, plannerLink, playLink } from './playground-html.ts';
 import { tableHtml } from './table-html.ts';
 
-export type QuestionPlace = {
+type QuestionPlace = {
   readonly number: number;
   /** Whether the page has the playground. */
   readonly isPlayed?: boolean;
@@ -167,7 +167,7 @@ function exerciseHtml(question: Question, language: Language): string {
 }
 
 /** `answer` is the prose, which must make sense without the code that `pieces` may add. */
-export type FollowUp = { readonly question: string; readonly answer: string; readonly pieces: readonly Piece[] };
+type FollowUp = { readonly question: string; readonly answer: string; readonly pieces: readonly Piece[] };
 
 /** The follow-up questions as Markdown, for the page, the quiz and the flash cards. */
 export function followUpsOf(question: Question, sources: Sources): FollowUp[] {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { QUESTIONS_DIRECTORY, tableRows } from '../content.ts';
 import { type Language, perLanguage } from '../language/languages.ts';
 
-export const PHRASES_FILE = 'text.phrases.md';
+const PHRASES_FILE = 'text.phrases.md';
 
 export type Phrases = {
   /** Matched against `LABEL: RESPONSE` of a step. The first match wins. */

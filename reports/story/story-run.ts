@@ -6,7 +6,7 @@ import type { Cast, Narration } from './narrate.ts';
 import { castIn, narrationOf, type StorySide, storySides, type WrittenStory } from './written-story.ts';
 
 /** A scenario that the reader can select, and its label. */
-export type Choice = readonly [scenario: string, label: string];
+type Choice = readonly [scenario: string, label: string];
 
 /** The written text for one scenario, with the event patterns of each step. */
 export type Script = {

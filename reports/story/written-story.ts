@@ -12,7 +12,7 @@ export const STORY_FILE = 'story.md';
 export const storySides = ['failure', 'fix'] as const;
 export type StorySide = (typeof storySides)[number];
 
-export type WrittenStep = {
+type WrittenStep = {
   /** The cast ids of the acting process and of the one that it calls. */
   readonly actor: string;
   readonly target?: string;
@@ -23,7 +23,7 @@ export type WrittenStep = {
   readonly isMarked: boolean;
 };
 
-export type WrittenRun = {
+type WrittenRun = {
   readonly scenario: string;
   readonly token: string;
   readonly steps: readonly WrittenStep[];

@@ -12,7 +12,7 @@ import { systemsOfClaim, testedOn } from '../systems.ts';
 import { splitAtHeadings } from '../template.ts';
 import { fillLines, partLines, proseOf, type Sources } from './fill.ts';
 
-export type CommonClaim = {
+type CommonClaim = {
   /** The claim as Markdown. */
   readonly quote: string;
   readonly verdict: ClaimVerdict;

@@ -12,7 +12,7 @@ import { readSections } from './sections.ts';
 export const STAGE_COUNT = 9;
 
 /** Every string is one line of Markdown. */
-export interface StageText {
+interface StageText {
   readonly title: string;
   /** Paragraphs. */
   readonly story: readonly string[];

@@ -6,7 +6,6 @@ import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import { reportFile } from '../markdown-blocks.ts';
 import {
-  claimsOf,
   entryOf,
   fillPlaceholders,
   type Kinds,
@@ -15,7 +14,7 @@ import {
   PlaceholderError,
   runKinds,
 } from '../placeholders.ts';
-import type { ClaimVerdict, Figure, LabRunData } from '../run-data.ts';
+import type { Figure, LabRunData } from '../run-data.ts';
 import { narrationOf, STORY_FILE, storySides } from '../story/written-story.ts';
 import { type Line, type PartName, splitAtHeadings } from '../template.ts';
 import type { Question } from './load-questions.ts';
@@ -123,10 +122,4 @@ export function labLink(lab: string, sources: Pick<Sources, 'runs' | 'language' 
   const run = runs.get(lab);
   if (run === undefined || (isRecorded(run) && !hasRecordedReports)) return `\`${lab}\``;
   return `[${lab}](${reportFile(lab, reportLanguage(run, language))})`;
-}
-
-/** The verdict on a claim. It is inconclusive if the claim does not apply to the targets of the run. */
-export function verdictOf(run: LabRunData, claim: string): ClaimVerdict {
-  entryOf(claimsOf(run), 'claim', claim);
-  return run.verdicts.find((row) => row.claim === claim)?.claimVerdict ?? 'inconclusive';
 }

@@ -13,7 +13,7 @@ import type { Language } from '../language/languages.ts';
 import type { LabRunData, Table } from '../run-data.ts';
 import { pairsOf, type QuestionText } from '../template.ts';
 
-export type Labels = ReadonlyMap<string, string>;
+type Labels = ReadonlyMap<string, string>;
 
 /** The properties of charts and tables that hold text for the reader. */
 const wordProperties = new Set([

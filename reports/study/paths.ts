@@ -7,7 +7,7 @@ import { wordsOf } from '../language/words.ts';
 import { COURSE } from './course.ts';
 
 /** `text` is Markdown, `questions` are question ids, and `exercises` are exercise names. */
-export type PathStep = {
+type PathStep = {
   readonly text: Bilingual;
   readonly questions: readonly string[];
   readonly exercises?: readonly string[];

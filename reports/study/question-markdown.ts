@@ -22,7 +22,7 @@ import { labsOf, listIn, type Question } from './load-questions.ts';
 import { recordedOn, standInOf } from './recorded.ts';
 
 /** Lines that a Markdown file has in place of the page's quiz and buttons. They do not count as visible words. */
-export type Extras = { readonly hasTerms?: boolean; readonly playLink?: string };
+type Extras = { readonly hasTerms?: boolean; readonly playLink?: string };
 
 /** A translated image is a separate file, with the language in its name. */
 function translated(original: Piece, { question, language, runs }: Sources): Piece {

@@ -26,7 +26,7 @@ function representativeRows(rows: readonly VerdictRow[]): VerdictRow[] {
 }
 
 /** Keeps only the results that the questions refer to, and those that the lab's lesson shows. */
-export function cutDown(run: LabRunData, questions: readonly Question[]): LabRunData {
+function cutDown(run: LabRunData, questions: readonly Question[]): LabRunData {
   const names = new Set(
     questions
       .flatMap((question) => namesIn(question.texts.en.source))

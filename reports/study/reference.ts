@@ -19,8 +19,8 @@ export type Danger = {
   readonly question: string;
 };
 
-export type DangerMap = { readonly title: string; readonly lead: string; readonly dangers: readonly Danger[] };
-export type Term = { readonly name: Bilingual; readonly meaning: Bilingual };
+type DangerMap = { readonly title: string; readonly lead: string; readonly dangers: readonly Danger[] };
+type Term = { readonly name: Bilingual; readonly meaning: Bilingual };
 export type Reference = {
   readonly maps: Readonly<Record<Language, DangerMap>>;
   readonly terms: readonly Term[];
@@ -29,7 +29,7 @@ export type Reference = {
   readonly paths: readonly StudyPath[];
 };
 
-export function loadMap(language: Language, directory: string = QUESTIONS_DIRECTORY): DangerMap {
+function loadMap(language: Language, directory: string = QUESTIONS_DIRECTORY): DangerMap {
   const origin = `text.map.${language}.md`;
   const text = readFileSync(join(directory, origin), 'utf8');
   const [title = '', lead = ''] = text.split(/\r?\n/).filter((line) => line.trim() !== '');
@@ -42,7 +42,7 @@ export function loadMap(language: Language, directory: string = QUESTIONS_DIRECT
   return { title: title.replace(/^#\s+/, ''), lead, dangers };
 }
 
-export function loadTerms(directory: string = QUESTIONS_DIRECTORY): Term[] {
+function loadTerms(directory: string = QUESTIONS_DIRECTORY): Term[] {
   const rows = tableRows(readFileSync(join(directory, 'text.terms.md'), 'utf8'), 'text.terms.md', 4);
   return rows.map(([en, zh, meaning, meaningZh]) => ({
     name: { en: en!, zh: zh! },
@@ -51,7 +51,7 @@ export function loadTerms(directory: string = QUESTIONS_DIRECTORY): Term[] {
 }
 
 /** The list items of the glossary. */
-export function loadSynonyms(directory: string = QUESTIONS_DIRECTORY): string[][] {
+function loadSynonyms(directory: string = QUESTIONS_DIRECTORY): string[][] {
   const items = readFileSync(join(directory, 'text.terms.md'), 'utf8').matchAll(/^- (.+)/gm);
   return [...items].map(([, words]) => words!.trim().split(/,\s*/));
 }

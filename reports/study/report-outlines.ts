@@ -7,7 +7,7 @@ import type { LabRunData } from '../run-data.ts';
 import { parseStory, type WrittenStory } from '../story/written-story.ts';
 import type { Question } from './load-questions.ts';
 
-export type ReportOutline = {
+type ReportOutline = {
   /** Markdown. It describes a run whose verdicts are all as expected. */
   readonly finding: Bilingual;
   /** The id of the question whose story is told, a file in `stories/`, or the name of a counterexample. */

@@ -30,7 +30,7 @@ export function listOf<T>(length: number, of: (at: number) => T): T[] {
 export const geometric = (from: number, to: number, factor: number): number[] =>
   listOf(Math.floor(Math.log(to / from) / Math.log(factor)) + 1, (at) => from * factor ** at);
 
-export interface Fit {
+interface Fit {
   readonly slope: number;
   readonly slopeError: number;
   /** The standard deviation of the points from the line. */

@@ -17,7 +17,7 @@ const STANDARD_ERRORS = 2.5;
 
 export type Range = keyof typeof WINDOWS;
 
-export interface Window {
+interface Window {
   readonly range: Range;
   /** The index in `Sample.places`. */
   readonly at: number;

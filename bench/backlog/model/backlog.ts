@@ -17,7 +17,7 @@ export interface Retention {
   readonly bytes: number;
 }
 
-export interface Compaction {
+interface Compaction {
   /** `min.compaction.lag.ms` and `max.compaction.lag.ms`. */
   readonly lagSecondsMin: number;
   readonly lagSecondsMax: number;

@@ -16,7 +16,7 @@ export const atMost = (value: number): string => {
 export const percent = (share: number): string => `${about(share * 100)}%`;
 
 const UNIT_SECONDS = { s: 1, min: 60, h: 3600, days: DAY_SECONDS } as const;
-export type TimeUnit = keyof typeof UNIT_SECONDS;
+type TimeUnit = keyof typeof UNIT_SECONDS;
 
 export function timeUnitOf(seconds: number): readonly [unit: TimeUnit, seconds: number] {
   const unit = seconds < 120 ? 's' : seconds < 3600 ? 'min' : seconds < 2 * DAY_SECONDS ? 'h' : 'days';

@@ -6,7 +6,7 @@
 import type { Queues } from '../model/queues.ts';
 
 /** `per-key` also keeps the records without a key of each partition in order among themselves. */
-export type Order = 'kept' | 'per-key' | 'lost';
+type Order = 'kept' | 'per-key' | 'lost';
 
 /** How a record gets its in-memory queue, or its partition of a temporary topic. */
 export interface Routing {

@@ -10,8 +10,8 @@ import { zh } from '../output/words.zh.ts';
 import { simulate } from './simulated-readings.ts';
 import type { Format, PartitionReading, Reading } from './tool-formats.ts';
 
-export const TROUBLES = ['none', 'slow', 'hung', 'leak', 'expires'] as const;
-export const DAMAGES = [
+const TROUBLES = ['none', 'slow', 'hung', 'leak', 'expires'] as const;
+const DAMAGES = [
   'none',
   'no-commit',
   'dropped',
@@ -40,7 +40,7 @@ const FIRST_OFFSET = 2_000_000;
 const REASSURANCE =
   /no backlog|keeps up\.|(roup|billing|queues) catches up in|constant delay|needs no remedy|Leave the consumers|Nothing expires|No unread record expires|没有积压，|后追上|不用调整|不用处理|不会过期|固定延迟/;
 
-export const victimOf = ({ victim, partitions }: Case): number => victim % partitions;
+const victimOf = ({ victim, partitions }: Case): number => victim % partitions;
 
 /** The readings that a tool gives, the last of them at `endedAt`. */
 export function readingsOf(each: Case, format: Format, endedAt: number): Reading[] {

@@ -28,7 +28,7 @@ export interface Plan {
   readonly chinese: Readonly<Record<string, string>>;
 }
 
-export interface PlanOptions {
+interface PlanOptions {
   /** The inputs that the user gave. The others are reported as defaults. Default: all. */
   readonly said?: ReadonlySet<keyof CapacityInputs> | undefined;
   /** The inputs of the rule of thumb that is shown for comparison. Default: those of the plan. */

@@ -9,13 +9,13 @@ import type { CapacityInputs } from './inputs.ts';
 /** The assumed throughput of one broker. */
 export const RULE_BROKER_BYTES_PER_SECOND = 100e6;
 /** The maximum disk utilization. */
-export const RULE_DISK_FILL = 0.7;
+const RULE_DISK_FILL = 0.7;
 export const RULE_HEAP_BYTES = { min: 10e9, max: 15e9 } as const;
 export const RULE_SEGMENT_BYTES = 2 ** 30;
 /** The share of a leader's active segment that should be in the page cache. */
 export const RULE_CACHED_SHARE = 0.25;
 
-export interface RuleOfThumb {
+interface RuleOfThumb {
   readonly recordsPerDay: number;
   readonly recordsPerSecond: number;
   readonly bytesPerSecond: number;

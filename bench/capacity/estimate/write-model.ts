@@ -8,7 +8,7 @@
 import type { Figure } from '@mqlab/reports/run-data.ts';
 import { derived, type Figures } from './figures.ts';
 
-export interface MeasuredSize {
+interface MeasuredSize {
   readonly recordBytes: number;
   readonly recordsPerSecond: Figure;
 }

@@ -28,7 +28,7 @@ export interface ConstantsFlags extends ClientFlags {
   readonly encoding?: string;
 }
 
-export interface Choice {
+interface Choice {
   readonly constants: Constants;
   /** The load test that the constants were derived from, if any. */
   readonly loadTest?: Readonly<Figures>;

@@ -44,7 +44,7 @@ const LIMITS = {
   consumerMsPerRecord: ['--consumer-ms-per-record', NUMBER_LIMITS.consumerMsPerRecord],
 } as const satisfies Readonly<Record<string, readonly [string, Limits]>>;
 
-export interface ParsedInputs {
+interface ParsedInputs {
   /** Only the inputs that were given on the command line. */
   readonly inputs: Readonly<Record<string, number | string>>;
 }

@@ -18,9 +18,7 @@ import {
 } from './inputs.ts';
 import type { TopicTexts } from './topic-fields.ts';
 
-export { type ChosenHardware, hardwareOf } from './hardware.ts';
-export { hasRate, topicOf } from './topic-fields.ts';
-export { countOf };
+export { hasRate } from './topic-fields.ts';
 
 type Texts<Name extends string> = { readonly [Key in Name]?: string };
 

@@ -34,7 +34,7 @@ export interface OpenCluster {
 }
 
 /** What is known before anything is started or written. */
-export interface Cluster {
+interface Cluster {
   readonly title: string;
   readonly brokers: number;
   readonly space: ClusterSpace;

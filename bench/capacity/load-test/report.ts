@@ -126,7 +126,7 @@ function withoutCommands(args: readonly string[]): string[] {
   );
 }
 
-export function loadTestReport(result: LoadTestResult, answer: Answer, args: readonly string[]): Map<string, string> {
+function loadTestReport(result: LoadTestResult, answer: Answer, args: readonly string[]): Map<string, string> {
   const charts = chartsOf(result);
   const { timeline } = result;
   const blocks = [

@@ -25,7 +25,7 @@ export interface TestedCluster {
   readonly tls: boolean;
 }
 
-export interface Prediction {
+interface Prediction {
   /** The highest multiple of the peak that the tested cluster sustains. */
   readonly factor: number;
   readonly limitedBy: string;

@@ -11,7 +11,7 @@ import { nodeCommandText } from '../../common/broker-kill/node-command.ts';
 import { messageOf, STOPPED } from '../../common/cleanup/with-cleanup.ts';
 import type { BrokerControl } from '../../engine/local-cluster.ts';
 
-export interface BrokerCommands {
+interface BrokerCommands {
   readonly kill: string;
   readonly start: string;
 }

@@ -44,7 +44,7 @@ export interface MeasurePlan {
   readonly endToEnd: boolean;
 }
 
-export type SweepChange = Partial<Pick<Workload, 'acks' | 'partitions' | 'producers' | 'replicationFactor'>>;
+type SweepChange = Partial<Pick<Workload, 'acks' | 'partitions' | 'producers' | 'replicationFactor'>>;
 
 export interface SizeMeasured {
   readonly recordBytes: number;
@@ -52,7 +52,7 @@ export interface SizeMeasured {
   readonly open: readonly { readonly fraction: number; readonly result: LoadResult }[];
 }
 
-export interface DiskMeasured {
+interface DiskMeasured {
   readonly compression: Workload['compression'];
   readonly records: number;
   readonly valueBytes: number;
@@ -86,7 +86,7 @@ export interface CapacityMeasured {
   readonly leftOut: readonly string[];
 }
 
-export interface MeasureOptions {
+interface MeasureOptions {
   readonly plan: MeasurePlan;
   readonly records: readonly string[];
   readonly recordsName: string;

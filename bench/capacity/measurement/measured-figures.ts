@@ -22,7 +22,7 @@ export interface MeasuredBy {
 }
 
 /** A rate is sustained only if the p99 latency is at most this. */
-export const KNEE_P99_MS_MAX = 50;
+const KNEE_P99_MS_MAX = 50;
 /** It also needs this share of the due records to be acknowledged within the measurement. */
 const KEPT_UP_SHARE = 0.97;
 

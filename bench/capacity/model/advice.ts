@@ -127,7 +127,7 @@ export function saferThan(plan: ClusterPlan, alternatives: readonly Alternative[
 /** How far beyond the cores of the user's measurement the CPU estimate may decide an order alone. */
 const CALIBRATED_FACTOR_MAX = 4;
 
-export interface Extrapolation {
+interface Extrapolation {
   /** The cores that the peak needs, to two digits. */
   readonly cores: number;
   /** The cores that the measured load needed. */

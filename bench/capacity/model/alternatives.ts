@@ -28,7 +28,7 @@ export interface Optimized {
 }
 
 /** Long enough that consumers read from the brokers after an outage overnight. */
-export const LOCAL_RETENTION_SECONDS = DAY_SECONDS;
+const LOCAL_RETENTION_SECONDS = DAY_SECONDS;
 const RUNNERS_UP = 2;
 /** A change of design that saves less is not worth a line. */
 const SAVING_MIN = 0.01;

@@ -21,7 +21,7 @@ export interface CpuCosts {
   readonly fetch: Constant;
 }
 
-export interface CodecCosts {
+interface CodecCosts {
   /** Broker CPU seconds per GB of uncompressed payload, without TLS. The leader decompresses batches to validate them. */
   readonly produce: Constant;
   /** Bytes in the log per byte of payload. */
@@ -29,7 +29,7 @@ export interface CodecCosts {
 }
 
 /** What a client can measure on a cluster whose processes it cannot see. Rates are payload bytes per second. */
-export interface ClusterMeasurement {
+interface ClusterMeasurement {
   /** ISO 8601. */
   readonly at: string;
   readonly replicas: number;

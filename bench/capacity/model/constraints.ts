@@ -7,7 +7,7 @@ import { type Demand, demandOf, demandOn, type Spread } from './demand.ts';
 import type { Hardware, Question } from './question.ts';
 import { replicasForWrites } from './write-stop.ts';
 
-export { minIsr, partitionsOf } from './demand.ts';
+export { partitionsOf } from './demand.ts';
 
 export const CONSTRAINT_NAMES = [
   'disk-size',

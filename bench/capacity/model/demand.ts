@@ -8,7 +8,7 @@ import type { Constants } from './constants.ts';
 import type { Hardware, Question, TopicLoad } from './question.ts';
 
 /** Rates of log bytes, summed over all brokers. */
-export interface Traffic {
+interface Traffic {
   /** From producers, after compression. */
   readonly ingress: number;
   /** Appended to all replicas. This is also the inbound network traffic. */
@@ -102,7 +102,7 @@ export function sumOfTopics(topics: readonly TopicDemand[], of: (each: TopicDema
   return total;
 }
 
-export function minIsr(replicas: number): number {
+function minIsr(replicas: number): number {
   return Math.min(2, replicas);
 }
 

@@ -5,7 +5,7 @@ import type { Question } from './question.ts';
 import { count } from './words.ts';
 import { replicasForWrites } from './write-stop.ts';
 
-export interface Minimum {
+interface Minimum {
   readonly brokers: number;
   /** `failure` means that `min.insync.replicas` brokers must survive the tolerated failure. */
   readonly setBy: readonly ('zones' | 'replicas' | 'failure')[];

@@ -58,7 +58,7 @@ export function drainByBrokersOf(question: Question, demand: Demand, brokers: nu
 }
 
 /** One consumer group of a topic while it drains a backlog. */
-export interface Group {
+interface Group {
   readonly consumers: number;
   /** The payload rate of the topic at which its busiest consumer is fully busy. */
   readonly bytesPerSecond: number;

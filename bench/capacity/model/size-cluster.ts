@@ -19,7 +19,7 @@ import { drainByBrokersOf, drainOf, type Recovery, rebuildOf } from './recovery.
 import { boundaryOf, smallestWhere } from './search.ts';
 import { firstUnmet, type LimitName, type TopicConstraint, topicConstraintsOf } from './topic-constraints.ts';
 
-export { type Cost, MONTH_HOURS } from './cost.ts';
+export { MONTH_HOURS } from './cost.ts';
 
 export interface Constraint extends Usage {
   /** The fewest brokers that satisfy this constraint alone. */

@@ -16,8 +16,6 @@ import type { ClusterPlan } from './size-cluster.ts';
 import { count, limitText, shortDuration, TIERED_STORAGE } from './words.ts';
 import { writeStopNote } from './write-stop.ts';
 
-export { replicasForWrites } from './write-stop.ts';
-
 const BROKERS_USUAL_MAX = 200;
 
 /** The cluster of the validation. Links of 16 Mbit/s keep three brokers network-bound on two shared cores. */

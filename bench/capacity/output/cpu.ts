@@ -33,7 +33,7 @@ export function cpuUseText(answer: Answer): Bilingual | null {
 }
 
 /** Returns the plan without a CPU limit, if an estimate outside its validated range would otherwise decide alone. */
-export function lowerBoundOf(answer: Answer): Proposal | null {
+function lowerBoundOf(answer: Answer): Proposal | null {
   const { question, plan, advice } = answer;
   return dependsOnCpu(answer) && !extrapolationOf(question, plan).isValidated ? advice.withoutCpu : null;
 }

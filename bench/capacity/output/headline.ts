@@ -248,7 +248,7 @@ export function remedies(answer: Answer): Bilingual[] {
 }
 
 /** Returns the warning that the tolerated failure stops writes, with the cluster in which it does not. */
-export function writeStopText({ question, advice: { enoughReplicas } }: Answer): Bilingual | null {
+function writeStopText({ question, advice: { enoughReplicas } }: Answer): Bilingual | null {
   const needed = enoughReplicas && proposalText(enoughReplicas, question);
   const warning = writeStopNote(question);
   return needed === null ? warning : en`${warning} It needs ${needed}.`.zh`${warning}这样需要${needed}。`;

@@ -14,7 +14,7 @@ const RULE_WIDTH = 13;
 /** If the source column would be narrower than this, the source goes below the value. */
 const HOW_WIDTH_MIN = 44;
 
-export interface PrintOptions {
+interface PrintOptions {
   readonly columns: number;
   readonly color: boolean;
 }

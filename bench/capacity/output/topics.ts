@@ -15,7 +15,7 @@ import { failureText } from './caveats.ts';
 import { compressionText, retentionText } from './facts.ts';
 import { rate, size, time } from './text.ts';
 
-export interface InputTable {
+interface InputTable {
   readonly title: string;
   readonly head: readonly string[];
   readonly rows: readonly (readonly string[])[];

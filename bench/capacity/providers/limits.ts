@@ -22,10 +22,10 @@ export interface Violation {
   readonly message: Bilingual;
 }
 
-export const gibText = (bytes: number): string => `${formatNumber(Math.ceil(bytes / GIB))} GiB`;
+const gibText = (bytes: number): string => `${formatNumber(Math.ceil(bytes / GIB))} GiB`;
 
 /** Kafka does not tier compacted topics, and a provider may require a minimum retention. */
-export function canBeTiered({ compactedBytes, retentionSeconds }: TopicLoad, provider: Provider | undefined): boolean {
+function canBeTiered({ compactedBytes, retentionSeconds }: TopicLoad, provider: Provider | undefined): boolean {
   return compactedBytes === undefined && retentionSeconds >= (provider?.tieredRetentionSecondsMin ?? 0);
 }
 

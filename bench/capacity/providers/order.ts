@@ -6,7 +6,7 @@ import type { Hardware, Question } from '../model/question.ts';
 import { providerOfHardware } from './providers.ts';
 import { GIB, includedThroughput, withVolume } from './volume.ts';
 
-export interface Order {
+interface Order {
   readonly provider: string;
   readonly instanceType: string;
   readonly brokers: number;

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { type RunningServer, startServer } from '../../common/programs/start-server.ts';
 import { formatStorage, propertiesText, SMALL_JVM, STARTED, serverArgs } from '../../internal/peers/kafka/node.ts';
 
-export interface LimitedCluster {
+interface LimitedCluster {
   readonly bootstrap: string;
   /** Shuts the broker down and deletes its data. Broker 1 is the only controller and must stay up. */
   destroy(id: number): Promise<void>;

@@ -5,7 +5,7 @@ import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { FETCH_BYTES } from './limited-cluster.ts';
 
-export const RECORD_BYTES = 1024;
+const RECORD_BYTES = 1024;
 export const PARTITIONS = [0, 1, 2, 3, 4, 5];
 const TICK_MS = 20;
 

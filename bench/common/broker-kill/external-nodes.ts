@@ -45,7 +45,7 @@ export class FaultRefused extends UsageError {}
 /** The start command succeeded, but the broker is not back yet. */
 export class NotJoinedError extends Error {}
 
-export interface NodeOptions extends CommandOptions {
+interface NodeOptions extends CommandOptions {
   /** The topics with this prefix are the run's own, and may go offline. */
   readonly ownPrefix?: string;
 }

@@ -8,7 +8,7 @@
  * The registry belongs to one thread, and only the main thread receives signals. Create resources on the main thread.
  */
 
-export interface Cleanup {
+interface Cleanup {
   /** Undoes the change. May be called again after it failed. */
   run(): Promise<void>;
   /** What is still there and how to remove it, or null if nothing is. */

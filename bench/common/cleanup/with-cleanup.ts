@@ -13,7 +13,7 @@ type Signal = (typeof SIGNALS)[number];
 const REPEAT_MS_MIN = 1000;
 const EXIT_FAILED = 1;
 
-export interface CleanupOptions {
+interface CleanupOptions {
   /** Receives uncaught errors, and the command continues. By default they stop it. */
   readonly onUncaught?: (error: unknown) => void;
   /** The exit code after a signal. Default: 128 plus the signal's number. */

@@ -55,7 +55,7 @@ export function threadSeconds(pid: number): number {
   return nanoseconds / 1e9;
 }
 
-export interface CpuSeconds {
+interface CpuSeconds {
   readonly all: number;
   /** Without a JVM's compiler threads, whose share falls the longer a broker runs. */
   readonly withoutJit: number;

@@ -9,7 +9,7 @@ import type { Figure, Machine } from '@mqlab/reports/run-data.ts';
 
 export const RECORDING_SCHEMA = 'mqlab.recording/1';
 
-export interface Provenance {
+interface Provenance {
   /** ISO 8601. */
   readonly recordedAt: string;
   readonly machine: Machine;
@@ -20,7 +20,7 @@ export interface Provenance {
   readonly note?: string;
 }
 
-export interface RecordedEntry<Result> extends Provenance {
+interface RecordedEntry<Result> extends Provenance {
   readonly result: Result;
 }
 

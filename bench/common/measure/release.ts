@@ -1,8 +1,6 @@
 /** The release that results and replay tokens name. Two commits of one version can produce different histories. */
 import { type Manifest, manifestOf, releaseName } from '@mqlab/core/cli/kit/release.ts';
 
-export type { Manifest };
-
 /** The manifest of this workspace, with its commit. */
 export function readManifest(): Manifest {
   return manifestOf(new URL('../../', import.meta.url));

@@ -20,7 +20,7 @@ export interface Round {
 /** The results of each contender, indexed by round. Warm-up results are not included. */
 export type Results<Contender, Result> = ReadonlyMap<Contender, readonly Result[]>;
 
-export interface RoundsOptions<Contender, Result> {
+interface RoundsOptions<Contender, Result> {
   /** The number of measured rounds. */
   readonly rounds: number;
   /** Rounds that run first and are discarded. Default: 0. */

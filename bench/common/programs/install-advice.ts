@@ -52,7 +52,7 @@ const PACKAGES = {
   nats: { site: 'https://nats.io/download', 'apt-get': 'nats-server', brew: 'nats-server' },
 } as const satisfies Record<string, { site: string } & Partial<Record<Manager, string>>>;
 
-export type Software = keyof typeof PACKAGES;
+type Software = keyof typeof PACKAGES;
 
 /** A command, or else the URL of the makers' instructions. It fits into a sentence of any language, in parentheses. */
 export function howToInstall(software: Software, has = (program: string): boolean => !!findProgram(program)): string {

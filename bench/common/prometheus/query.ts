@@ -51,7 +51,7 @@ async function textOf({ body }: Response): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-export type Result =
+type Result =
   | { readonly error: string; readonly isInvalid: boolean }
   | { readonly samples: Sample[]; readonly warnings: readonly string[] };
 

@@ -6,7 +6,7 @@
  */
 import { type Options, parse } from 'csv-parse/sync';
 
-export interface Dialect {
+interface Dialect {
   readonly delimiter: string;
   /** Spaces after the delimiter belong to it, as in `a, b`. */
   readonly isSpaced: boolean;

@@ -15,7 +15,6 @@ import { tableRows } from './table-rows.ts';
 import { textOf } from './text.ts';
 
 export { InputError } from './input-error.ts';
-export { RECORD_CHARACTERS_MAX } from './row.ts';
 
 export interface InputRecord {
   readonly key: string;
@@ -34,7 +33,7 @@ export interface InputOptions {
   readonly isVerbatim?: boolean;
 }
 
-export interface Input {
+interface Input {
   readonly records: readonly InputRecord[];
   /** Messages for the user about how the file was read. */
   readonly notes: readonly string[];
@@ -42,7 +41,7 @@ export interface Input {
   readonly oversized?: string | undefined;
 }
 
-export const RECORDS_MAX = 20_000;
+const RECORDS_MAX = 20_000;
 /** The limit for all records together. Every worker thread holds a copy. */
 export const INPUT_CHARACTERS_MAX = 16 * 1024 * 1024;
 /** Empty rows and cells count toward no record. This leaves room for what a parser reads ahead. */

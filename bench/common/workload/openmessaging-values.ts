@@ -8,7 +8,7 @@ import type { OpenMessagingWorkload } from './openmessaging.ts';
 import { poolCount } from './payload.ts';
 import { readPayloadBytes } from './payload-file.ts';
 
-export interface Values {
+interface Values {
   /** In the order in which they are sent. A value that repeats is the same buffer. */
   readonly values: readonly Buffer[];
   readonly name: string;

@@ -15,7 +15,7 @@ import { DescribeLogDirs } from '@mqlab/core/protocol/messages/35-describe-log-d
 import type { ClusterSpace, Disk, Placement } from './limit.ts';
 import { sharersOf } from './volumes.ts';
 
-export interface LogDirectory {
+interface LogDirectory {
   readonly broker: number;
   readonly path: string;
   /** Negative if the broker does not report it. */

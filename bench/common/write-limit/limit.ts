@@ -27,7 +27,7 @@ export interface Bound {
   readonly source: string;
 }
 
-export interface DiskBound extends Bound {
+interface DiskBound extends Bound {
   readonly disk: Disk;
   /** The run stops if its volume has less free space than this, whatever has used the rest. */
   readonly usableBytesMin: number;
@@ -38,13 +38,13 @@ export interface WriteLimit {
   readonly disks: readonly DiskBound[];
 }
 
-export interface PlacedPartition {
+interface PlacedPartition {
   readonly replicas: number;
   /** Indexes into `WriteLimit.disks`. A replica whose directory is unknown counts for each one of its broker. */
   readonly disks: readonly number[];
 }
 
-export interface PlacedTopic {
+interface PlacedTopic {
   readonly partitions: readonly PlacedPartition[];
   /** False only if the brokers are known to store a batch as it was sent (`compression.type=producer`). */
   readonly mayBeRecompressed: boolean;
@@ -139,7 +139,7 @@ export function placedNeeds(
   return [total!, ...disks];
 }
 
-export interface PlannedTopic {
+interface PlannedTopic {
   readonly partitions: number;
   readonly replicas: number;
   /** Of one replica of all partitions. */

@@ -1,7 +1,7 @@
 /** Recognizes the log directories that share a volume. */
 
 /** What DescribeLogDirs reports about the volume of a directory, and the host of its broker. */
-export interface Volume {
+interface Volume {
   readonly host: string;
   readonly totalBytes: number;
   readonly usableBytes: number;

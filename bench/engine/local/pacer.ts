@@ -9,7 +9,7 @@
  */
 import { Latencies } from '../../common/measure/latency.ts';
 
-export interface PacerOptions {
+interface PacerOptions {
   readonly recordsPerSecond: number;
   readonly startMs: number;
   /** The period in which records are due. It may be infinite. */

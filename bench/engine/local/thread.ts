@@ -12,7 +12,7 @@ import { Clients, type Counts, type ThreadTask } from './clients.ts';
 import { Pacer } from './pacer.ts';
 
 /** What happened since the previous interval. Histograms are from `Latencies.toText`. */
-export interface ThreadInterval {
+interface ThreadInterval {
   readonly role: 'producers' | 'consumers';
   /** The time in which the thread was not waiting for I/O or a timer. */
   readonly busyMs: number;

@@ -23,7 +23,7 @@ export interface FinishedProducer {
   readonly state: TaskState | undefined;
 }
 
-export interface StepData {
+interface StepData {
   /** All clients ran from `first` to `last`. */
   readonly first: Sample;
   readonly last: Sample;

@@ -22,7 +22,7 @@ interface CommonFields {
 }
 
 /** A producer sends `records` at the start of each window, and does not make up for a window that it misses. */
-export interface Throttle {
+interface Throttle {
   readonly records: number;
   readonly windowMs: number;
 }

@@ -21,7 +21,7 @@ import { Session, type System } from './session.ts';
 import { measureStartUp, rehearseStart, START_UP } from './start-up.ts';
 import { type CompareWorkload, producerSetting } from './workload.ts';
 
-export interface CompareOptions {
+interface CompareOptions {
   readonly workloads: readonly CompareWorkload[];
   readonly systems: readonly System[];
   readonly pairs: number;

@@ -11,7 +11,7 @@ import { measureToolRounds, type Step, stepOf } from './tools/tool-rounds.ts';
 import type { ToolLoad } from './tools/tool-run.ts';
 import { TOOL_CLIENT } from './tools/tool-workload.ts';
 
-export interface NeutralOptions {
+interface NeutralOptions {
   /** Default: JVMs that only this measurement uses. */
   readonly tools?: KafkaTools;
   readonly systems: readonly System[];
@@ -28,7 +28,7 @@ const GROUP = 'Kafka’s performance tools';
 const PAYLOAD_SEED = 20_261_130;
 
 /** The default batch size, and four times that. The consumer reads the output of the first. */
-export const TOOL_PRODUCERS = [
+const TOOL_PRODUCERS = [
   { workload: NEUTRAL, settings: { acks: '1', 'batch.size': '16384' } },
   { workload: NEUTRAL_LARGE_BATCHES, settings: { acks: '1', 'batch.size': '65536' } },
 ] as const;

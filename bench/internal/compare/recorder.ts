@@ -2,7 +2,7 @@
 import type { Sample } from './samples.ts';
 import type { System } from './session.ts';
 
-export interface Metric {
+interface Metric {
   readonly unit: string;
   readonly betterIs: 'higher' | 'lower';
 }

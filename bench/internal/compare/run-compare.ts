@@ -19,7 +19,7 @@ import { measureProduction, PAYLOAD_SETTING } from './tools/production.ts';
 import { shortenedToolWorkload, type ToolWorkload } from './tools/tool-workload.ts';
 import { type CompareWorkload, shortened } from './workload.ts';
 
-export interface RunCompareOptions {
+interface RunCompareOptions {
   readonly workloads: readonly (CompareWorkload | ToolWorkload)[];
   /** The records of the production workloads. Default: generated orders. */
   readonly payload?: Payload;

@@ -13,7 +13,7 @@ import { Session, type System } from './session.ts';
 /** The workload name in results. */
 export const START_UP = 'start-up';
 
-export interface StartUp {
+interface StartUp {
   readonly firstAcknowledgedMs: number;
   readonly rssBytesIdle: number | null;
   /** CPU usage while idle, in percent of one core. */

@@ -121,7 +121,7 @@ export function parseCompareWorkload(value: unknown, origin: string): CompareWor
 const directory = new URL('./workloads/', import.meta.url);
 const productionDirectory = new URL('./tools/workloads/', import.meta.url);
 /** The name that stands for all production workloads. */
-export const PRODUCTION = 'production';
+const PRODUCTION = 'production';
 
 function namesIn(builtIns: URL): string[] {
   return readdirSync(builtIns)

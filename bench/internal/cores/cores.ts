@@ -24,7 +24,7 @@ import { withPrefaultedMemory } from '../load/memory-reserve.ts';
 import { type CoreBroker, type CoresProcess, startCores } from '../peers/mqlab/cores-process.ts';
 import type { FramesReport, FramesTask } from './frames-worker.ts';
 
-export interface CoresOptions {
+interface CoresOptions {
   readonly pairs: number;
   /** Per broker and run. */
   readonly megabytes: number;
@@ -32,13 +32,13 @@ export interface CoresOptions {
   readonly progress: (text: string) => void;
 }
 
-export interface Run {
+interface Run {
   readonly bytesPerSecond: number;
   readonly brokerSecondsPerGb: number;
   readonly generatorSecondsPerGb: number;
 }
 
-export interface CoresMeasured {
+interface CoresMeasured {
   readonly cores: number;
   readonly batchBytes: number;
   /** In each pair, `a` is one busy broker and `b` is all of them. */

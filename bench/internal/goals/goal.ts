@@ -9,8 +9,6 @@ import type { Floor } from '../compare/recorder.ts';
 import { floorSeconds } from '../compare/report.ts';
 import { OURS, ratioOf, roundRatios, type Sample } from '../compare/samples.ts';
 
-export { OURS };
-
 export interface Demand {
   /** The condition applies to mqlab's per-round ratio to another system or to the floor, or to a value that is a ratio. */
   readonly of: 'value' | 'floor' | { readonly ratioTo: string };
@@ -35,7 +33,7 @@ export interface Goal {
 
 export type Outcome = 'met' | 'missed' | 'within the noise' | 'not measured' | 'no goal';
 /** The verdict on the median alone, which `--json` also prints. */
-export type Reached = 'reached' | 'not reached' | 'not measured' | 'no goal';
+type Reached = 'reached' | 'not reached' | 'not measured' | 'no goal';
 
 export interface Verdict {
   readonly outcome: Outcome;

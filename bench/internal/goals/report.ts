@@ -18,7 +18,7 @@ import {
 import { figuresOf, REFERENCE } from '../compare/samples.ts';
 import type { GoalLine, Outcome, Verdict } from './goal.ts';
 
-export interface GoalsReport extends Omit<CompareReport, 'workloads'> {
+interface GoalsReport extends Omit<CompareReport, 'workloads'> {
   readonly workloads?: CompareReport['workloads'];
   readonly lines: readonly GoalLine[];
 }
@@ -127,7 +127,7 @@ export function formatLostGoals(lines: readonly GoalLine[]): string | null {
   return `Goals measured for both revisions: ${both.length}. This revision meets ${met(both)}, and ${theirs[0]!.system} meets ${met(theirs)}. Lost: ${lost.join('; ') || 'none'}.`;
 }
 
-export interface GoalWords {
+interface GoalWords {
   readonly what: string;
   readonly workload: string;
   readonly goal: string;

@@ -20,7 +20,7 @@ import { GOALS, OTHER_RESULTS } from './goals.ts';
 import type { Part } from './part.ts';
 import { goalsRunData } from './report.ts';
 
-export interface RunGoalsOptions {
+interface RunGoalsOptions {
   readonly peers: readonly Peer[];
   readonly parts: readonly Part[];
   /** The user selected the parts, so the report leaves out the goals of the others. */
@@ -34,7 +34,7 @@ export interface RunGoalsOptions {
   readonly onSkipped: (skipped: Skipped) => void;
 }
 
-export interface GoalsRun {
+interface GoalsRun {
   readonly lines: readonly GoalLine[];
   readonly data: BenchRunData;
   readonly failures: readonly string[];

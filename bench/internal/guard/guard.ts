@@ -17,16 +17,14 @@ import { withMemoryReserve } from '../load/memory-reserve.ts';
 import { drainPeer, loadPeer, type PeerLoadSetting } from '../load/peer-load.ts';
 import { type Build, compareWithRevision } from '../revision/revision.ts';
 
-export { resolveRevision } from '../revision/revision.ts';
-
-export interface GuardOptions {
+interface GuardOptions {
   readonly commit: string;
   readonly pairs: number;
   readonly measureMs: number;
   readonly progress: (text: string) => void;
 }
 
-export interface GuardRatio {
+interface GuardRatio {
   readonly what: string;
   readonly ratio: Spread;
 }
@@ -37,7 +35,7 @@ interface Figure {
 }
 
 /** The results of one broker in one round, by metric. */
-export type Round = Readonly<Record<string, Figure>>;
+type Round = Readonly<Record<string, Figure>>;
 
 const SEED = 20_260_107;
 const RATE = 10_000;

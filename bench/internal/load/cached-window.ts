@@ -7,7 +7,7 @@ const TRIES_MAX = 3;
 /** Indexes and program files account for about 0.1 %. */
 const DEVICE_SHARE_MAX = 0.02;
 
-export interface CachedSource {
+interface CachedSource {
   /** The bytes that one measurement reads. */
   readonly bytes: number;
   /** Loads the data into the page cache. */
@@ -16,7 +16,7 @@ export interface CachedSource {
   deviceBytes(): number | null;
 }
 
-export interface CachedWindow<T> {
+interface CachedWindow<T> {
   readonly result: T;
   readonly deviceBytes: number | null;
   /** The number of discarded attempts. */

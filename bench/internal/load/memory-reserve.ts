@@ -24,7 +24,7 @@ export const AHEAD_BYTES = 64 * MIB;
 const LOOK_MS = 20;
 
 /** The operating system calls that a reserve uses. */
-export interface Memory {
+interface Memory {
   /** Allocates and touches a chunk. Returns the function that frees it, or null if the allocation failed. */
   take(): (() => void) | null;
   cachedBytes(): number;

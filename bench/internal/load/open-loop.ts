@@ -10,7 +10,7 @@ import { Latencies } from '../../common/measure/latency.ts';
  * The only side effects are `now` and `send`. The owner calls `tick` after the delay that it returned, or when a record
  * completes.
  */
-export interface OpenLoopOptions {
+interface OpenLoopOptions {
   readonly ratePerSecond: number;
   /** A timestamp of `now`. */
   readonly startMs: number;
@@ -38,7 +38,7 @@ export interface OpenLoopResult {
 /** The limit on sends per tick, so that responses are processed in between. */
 const TICK_RECORDS_MAX = 2_000;
 /** The loop keeps eight bytes per record. */
-export const OPEN_LOOP_RECORDS_MAX = 50_000_000;
+const OPEN_LOOP_RECORDS_MAX = 50_000_000;
 
 export class OpenLoop {
   private readonly options: OpenLoopOptions;

@@ -5,7 +5,7 @@ import type { PeerTopic } from '../peers/peer.ts';
 export const KEYS = ['none', 'round-robin', 'random'] as const;
 export type Keys = (typeof KEYS)[number];
 
-export interface PartitionChooser {
+interface PartitionChooser {
   topic: string;
   partition: number;
   /** Chooses the partition for a value of this size. */

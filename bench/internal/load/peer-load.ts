@@ -106,7 +106,7 @@ async function load(target: LoadTarget, setting: PeerLoadSetting, payload: Paylo
   }
 }
 
-export interface PeerDrainResult {
+interface PeerDrainResult {
   readonly records: number;
   readonly recordsPerSecond: number;
   readonly bytesPerSecond: number;
@@ -206,7 +206,7 @@ async function usageOver(pids: readonly number[], fromMs: number, untilMs: numbe
   return { before, after };
 }
 
-export function cpuPer(
+function cpuPer(
   before: ProcessUsage | null,
   after: ProcessUsage | null,
   bytes: number,

@@ -12,7 +12,7 @@ import { monotonicMs } from '../../common/measure/monotonic.ts';
 import { OpenLoop, type OpenLoopResult } from './open-loop.ts';
 import type { ProducerReport, Start } from './worker-messages.ts';
 
-export interface LoopOptions {
+interface LoopOptions {
   /** The rate of this producer. `max` selects the closed loop. */
   readonly recordsPerSecond: number | 'max';
   readonly warmupMs: number;
@@ -25,7 +25,7 @@ export interface LoopOptions {
   readonly send: (dueMs: number | null, settled: (error: Error | null) => void) => void;
 }
 
-export type LoopReport = Pick<
+type LoopReport = Pick<
   ProducerReport,
   | 'due'
   | 'acknowledged'

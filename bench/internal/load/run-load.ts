@@ -54,7 +54,7 @@ export interface LoadResult {
   readonly rssBytesPeak: number | null;
 }
 
-export interface RunLoadOptions {
+interface RunLoadOptions {
   readonly workload: Workload;
   readonly payload: Payload;
   readonly server: ServerUnderLoad;

@@ -8,7 +8,7 @@ export const BATCH_BYTES = 131_072;
 export const PRODUCER_SETTINGS = { 'batch.size': BATCH_BYTES, 'buffer.memory': 8 * 2 ** 20 } as const;
 const FETCH_MS_MAX = 60_000;
 
-export interface Transfer {
+interface Transfer {
   readonly topic: string;
   readonly partitions: readonly number[];
 }

@@ -107,7 +107,7 @@ export interface ConsumerReport {
 }
 
 /** A periodic report from a peer's consumer. */
-export interface Progress {
+interface Progress {
   readonly kind: 'progress';
   readonly records: number;
 }

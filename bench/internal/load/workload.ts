@@ -7,7 +7,7 @@ import { readUserText } from '@mqlab/core/ports/real/user-files.ts';
 import { among, type Check, checkProperties, integer, integerOr } from './workload-checks.ts';
 
 export const ACKS = ['0', '1', 'all'] as const;
-export const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
+const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 export interface Workload {
   readonly name: string;
@@ -33,8 +33,6 @@ export interface Workload {
   /** How long to wait for outstanding records after the measurement. */
   readonly drainMsMax: number;
 }
-
-export { WorkloadError } from './workload-checks.ts';
 
 const PROPERTIES: Readonly<Record<keyof Workload, Check>> = {
   name: { allowed: 'a name', holds: (value) => typeof value === 'string' && value !== '' },

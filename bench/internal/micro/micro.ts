@@ -14,7 +14,7 @@ import { measureTransfer, type TransferPair } from './transfer.ts';
  * Times single operations with tinybench, and compares sendfile with copying. The results show where time goes and
  * whether a change helped.
  */
-export interface MicroOptions {
+interface MicroOptions {
   readonly profile: 'quick' | 'full';
   readonly replay: string;
   readonly progress: (text: string) => void;

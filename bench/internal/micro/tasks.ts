@@ -13,7 +13,7 @@ import { batchesIn, CODECS, RecordBatch } from '@mqlab/core/protocol/record-batc
 import { RecordBatchBuilder } from '@mqlab/core/protocol/record-batch-builder.ts';
 
 /** One operation that is timed. */
-export interface MicroTask {
+interface MicroTask {
   readonly group: string;
   readonly name: string;
   readonly run: () => void;

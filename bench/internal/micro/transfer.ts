@@ -14,7 +14,7 @@ import type { Usage } from './transfer-server.ts';
  * Two server processes send the whole file in interleaved pairs, after one warm-up pair. This process reads and
  * discards the data. The file holds random bytes and was just written, so it is in the page cache.
  */
-export interface TransferSample {
+interface TransferSample {
   readonly bytesPerSecond: number;
   /** The server's CPU seconds per 10^9 bytes. */
   readonly cpuSecondsPerGb: number;
@@ -29,7 +29,7 @@ export interface TransferPair {
   readonly copy: TransferSample;
 }
 
-export interface TransferOptions {
+interface TransferOptions {
   readonly pairs: number;
   readonly fileBytes: number;
   /** The size of one FileSlice, as in a fetch response. */

@@ -24,14 +24,14 @@ export const THROUGHPUT_RATIO_MIN = 0.7;
 
 const RECORD_BYTES = 1024;
 
-export interface ProxyOptions {
+interface ProxyOptions {
   readonly pairs: number;
   /** The duration of each latency and produce measurement. */
   readonly measureMs: number;
   readonly progress: (text: string) => void;
 }
 
-export interface ProxyRun {
+interface ProxyRun {
   /** Of a Produce request with one record, with one request in flight. */
   readonly latencyP50Ms: number;
   readonly produceBytesPerSecond: number;
@@ -39,7 +39,7 @@ export interface ProxyRun {
 }
 
 /** In each pair and comparison, `a` is the direct connection and `b` is the proxy. */
-export type ProxyOverhead = Readonly<Record<keyof ProxyRun, Comparison>> & {
+type ProxyOverhead = Readonly<Record<keyof ProxyRun, Comparison>> & {
   readonly runs: readonly Pair<ProxyRun>[];
   /** The difference of the two p50 latencies, per round. */
   readonly addedLatencyMs: Spread;

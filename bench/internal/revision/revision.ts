@@ -20,7 +20,7 @@ import { mqlabPeer } from '../peers/mqlab/mqlab.ts';
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const WORKSPACES = ['core', 'reports', 'bench', 'labs'] as const;
 
-export interface Revision {
+interface Revision {
   readonly commit: string;
   readonly directory: string;
   remove(): void;
@@ -54,7 +54,7 @@ export async function withRevision<T>(against: string, use: (build: Build) => Pr
 }
 
 /** Takes one sample from a build. */
-export type Sampler<Result> = (pair: number) => Promise<Result>;
+type Sampler<Result> = (pair: number) => Promise<Result>;
 
 export interface RevisionComparison<Result> {
   /** As for `withRevision`. Default: this checkout, which shows the noise of the machine. */

@@ -8,7 +8,7 @@ import { PARTITIONS_PER_TOPIC, PLANS } from './scale-plan.ts';
 import { scaleCharts, scaleResults } from './scale-results.ts';
 import { RECORD_BYTES, RECORDS_PER_BATCH } from './spread-settings.ts';
 
-export interface ScaleRunOptions {
+interface ScaleRunOptions {
   readonly profile: 'quick' | 'full';
   readonly parts: ScaleParts['parts'];
   readonly bootstrap?: string | undefined;

@@ -30,7 +30,7 @@ export interface ScaleData {
   readonly connections: readonly ConnectionsSample[];
 }
 
-export interface ConnectionsSample {
+interface ConnectionsSample {
   readonly connections: number;
   /** Null without /proc. */
   readonly bytesPerConnection: number | null;

@@ -13,7 +13,7 @@ import { type IdleCost, idleCost, startTimed, type TimedNode } from './timed-nod
 
 const FIRST_TOPIC = 'first';
 
-export interface StartSample {
+interface StartSample {
   readonly readyMs: number;
   /** Counted from the start of the process. */
   readonly acknowledgedMs: number;

@@ -22,7 +22,7 @@ export async function startTimed(dataDir: string): Promise<TimedNode> {
 }
 
 /** Returns null without /proc. */
-export function openHandles(pid: number): number | null {
+function openHandles(pid: number): number | null {
   return attempt(() => readdirSync(`/proc/${pid}/fd`).length) ?? null;
 }
 

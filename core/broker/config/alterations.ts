@@ -40,7 +40,7 @@ const CLASSES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns why the setting cannot be updated to this value, or null if it can. */
-export function alterationProblem(name: string, value: string, isForAll: boolean): string | null {
+function alterationProblem(name: string, value: string, isForAll: boolean): string | null {
   const definition = brokerConfigDefinition(name);
   const ofListener = OF_LISTENER.exec(name)?.[1];
   if (definition !== undefined) {

@@ -18,7 +18,7 @@ export interface ConfigEntry {
   readonly documentation: string | null;
 }
 
-export interface ConfigSynonym {
+interface ConfigSynonym {
   readonly name: string;
   readonly value: string | null;
   readonly source: number;

@@ -4,7 +4,7 @@ import { protocolOf, SECURITY_PROTOCOLS } from './security-settings.ts';
 import type { ConfigValues } from './values.ts';
 
 /** Parses `listeners`, `advertised.listeners` and related settings. See `quorum-config.ts` for controller listeners. */
-export interface ParsedListeners {
+interface ParsedListeners {
   readonly endPoints: EndPoint[];
   readonly advertised: Map<string, EndPoint>;
 }

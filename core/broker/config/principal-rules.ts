@@ -10,7 +10,7 @@
 import { compileJavaRegex, type JavaRegex } from '../../security/java-regex.ts';
 import { attempt } from '../../support/errors.ts';
 
-export type PrincipalRules = (subject: string) => string | null;
+type PrincipalRules = (subject: string) => string | null;
 
 const RULE = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))?\s*(?:,|$)/y;
 

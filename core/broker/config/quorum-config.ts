@@ -11,7 +11,7 @@ import type { ConfigValues } from './values.ts';
  * A node with both roles and neither setting is a standalone broker: a single-node quorum that needs no controller
  * listener. This lets `mqlab broker` start without a config file.
  */
-export interface VoterAddress extends Address {
+interface VoterAddress extends Address {
   readonly nodeId: number;
 }
 

@@ -39,7 +39,7 @@ function checkAuthorizer(config: ConfigValues, warnings: string[]): void {
 /**
  * Returns why the value is invalid for the topic setting that inherits it. Null if it is valid or has a different unit.
  */
-export function topicLimitProblem(name: string, text: string): string | null {
+function topicLimitProblem(name: string, text: string): string | null {
   for (const definition of TOPIC_CONFIGS.values()) {
     const isSame = definition.brokerSynonyms.some((each) => each.name === name && each.factor === undefined);
     if (!isSame) continue;

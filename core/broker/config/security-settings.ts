@@ -80,7 +80,7 @@ export function mechanismsOf(config: ConfigValues, listener: string): readonly s
     .filter((each) => each !== '');
 }
 
-export const UNSECURED_VALIDATOR = 'OAuthBearerUnsecuredValidatorCallbackHandler';
+const UNSECURED_VALIDATOR = 'OAuthBearerUnsecuredValidatorCallbackHandler';
 export const JWKS_ENDPOINT = 'sasl.oauthbearer.jwks.endpoint.url';
 const HANDLER = 'sasl.server.callback.handler.class';
 const HANDLERS: Readonly<Record<Mechanism, readonly string[]>> = {

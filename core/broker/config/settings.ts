@@ -42,7 +42,7 @@ const nothingKnown = (revision: number): Known => ({
   limits: null,
 });
 
-export interface SettingsOptions {
+interface SettingsOptions {
   /** For the config providers of dynamic settings. */
   readonly environment?: Environment | undefined;
   readonly onLog?: (message: string) => void;

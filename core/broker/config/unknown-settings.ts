@@ -10,7 +10,7 @@ import { parseEndPoint } from './listeners.ts';
 import { hasSasl, protocolOf } from './security-settings.ts';
 import type { ConfigValues } from './values.ts';
 
-export interface UnknownSetting {
+interface UnknownSetting {
   readonly isError: boolean;
   readonly message: string;
 }

@@ -12,7 +12,7 @@ import type { ControllerGateway } from './controller-gateway.ts';
  * this broker leads. A request that fails is reported as NETWORK_EXCEPTION or NOT_CONTROLLER; the partition decides
  * whether to retry.
  */
-export interface InSyncReplicaChange {
+interface InSyncReplicaChange {
   readonly topicId: string;
   readonly partition: number;
   readonly leaderEpoch: number;
@@ -22,7 +22,7 @@ export interface InSyncReplicaChange {
   readonly leaderRecoveryState?: number;
 }
 
-export interface InSyncReplicaResult {
+interface InSyncReplicaResult {
   readonly errorCode: number;
   readonly leader: number;
   readonly leaderEpoch: number;

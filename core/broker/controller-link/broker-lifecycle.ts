@@ -14,7 +14,7 @@ import type { ControllerGateway } from './controller-gateway.ts';
  * Invariant: at most one heartbeat is in flight. Each carries the broker epoch, which identifies this incarnation. A
  * broker that cannot reach the controller keeps running, and leads its partitions until the metadata changes.
  */
-export interface BrokerLifecycleParts {
+interface BrokerLifecycleParts {
   readonly clock: Clock;
   readonly gateway: ControllerGateway;
   readonly nodeId: number;

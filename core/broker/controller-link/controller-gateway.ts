@@ -18,7 +18,7 @@ import { frameOf, hostBytes, principalBytes } from './envelope.ts';
  * The broker's own requests are sent directly. Client requests are wrapped in an Envelope (KIP-590). If no controller
  * is known, or it returns NOT_CONTROLLER, the gateway retries until the timeout.
  */
-export interface ControllerGatewayParts {
+interface ControllerGatewayParts {
   readonly clock: Clock;
   readonly nodeId: number;
   /** There are no other controllers. */
@@ -169,7 +169,7 @@ export class ControllerGateway {
 }
 
 /** Whether the response or any part of it has NOT_CONTROLLER. */
-export function isNotController(answer: unknown): boolean {
+function isNotController(answer: unknown): boolean {
   if (typeof answer !== 'object' || answer === null || Buffer.isBuffer(answer)) return false;
   if ((answer as { errorCode?: number }).errorCode === ErrorCode.NOT_CONTROLLER) return true;
   return Object.values(answer).some((each) => Array.isArray(each) && each.some(isNotController));

@@ -13,7 +13,7 @@ import type { TopicCreator } from './topic-creation.ts';
  * After a creation, it waits briefly for the topic to reach this broker's metadata, so that the client can see it. It
  * does not wait long for a slow controller: the creation continues, and clients retry.
  */
-export interface ClusterTopicCreatorParts {
+interface ClusterTopicCreatorParts {
   readonly controller: Controller;
   readonly gateway: ControllerGateway;
   readonly image: ClusterImage;

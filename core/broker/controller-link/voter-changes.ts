@@ -19,7 +19,7 @@ import { SOFTWARE_VERSION } from '../../rpc/software-version.ts';
  *
  * An operator's change waits a few seconds for what is only late, such as a controller that has just started.
  */
-export interface VoterChangesParts {
+interface VoterChangesParts {
   readonly clock: Clock;
   readonly clusterId: string;
   readonly quorum: MetadataQuorum;

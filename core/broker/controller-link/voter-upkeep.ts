@@ -24,7 +24,7 @@ import { hasListeners } from './voter-changes.ts';
  * also reports its listeners when they change. With controller.quorum.auto.join.enable, an observer removes the voter
  * that it was on an earlier disk, and adds itself.
  */
-export interface VoterUpkeepParts {
+interface VoterUpkeepParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly config: ConfigValues;

@@ -9,7 +9,7 @@ import type { BrokerServices } from '../services.ts';
  * A broker without a replica returns NOT_LEADER_OR_FOLLOWER, so that the client refreshes its metadata;
  * UNKNOWN_TOPIC_OR_PARTITION would mean that the partition does not exist in the cluster.
  */
-export interface CurrentLeader {
+interface CurrentLeader {
   /** −1 if there is no leader. */
   readonly leaderId: number;
   readonly leaderEpoch: number;

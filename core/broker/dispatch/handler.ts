@@ -3,9 +3,6 @@ import type { AnyApi } from '../../rpc/request-codec.ts';
 import type { RequestCall } from '../requests/request-call.ts';
 import type { BrokerServices, NodeServices } from '../services.ts';
 
-export type { Caller } from '../caller.ts';
-export type { RequestCall } from '../requests/request-call.ts';
-
 /** The result of a request that has no response. Used for Produce with acks=0, where an error closes the connection. */
 export class NoResponse {
   /** Why the connection is to be closed, or null. */

@@ -19,8 +19,8 @@ import { ZERO_UUID } from '../../protocol/writer.ts';
  * The cache is bounded by `max.incremental.fetch.session.cache.slots`. If no slot is free and no idle session can be
  * evicted, the client falls back to full fetches.
  */
-export const INITIAL_EPOCH = 0;
-export const FINAL_EPOCH = -1;
+const INITIAL_EPOCH = 0;
+const FINAL_EPOCH = -1;
 const EPOCH_MAX = 0x7fff_ffff;
 /** After this time without use a session may be evicted. */
 const EVICTION_MS = 120_000;
@@ -44,7 +44,7 @@ interface Cached {
   logStartOffset: number;
 }
 
-export interface PartitionResult {
+interface PartitionResult {
   readonly errorCode: number;
   readonly highWatermark: number;
   readonly logStartOffset: number;
@@ -53,7 +53,7 @@ export interface PartitionResult {
   readonly hasNews: boolean;
 }
 
-export class FetchSession {
+class FetchSession {
   readonly id: number;
   /** A session uses topic ids (v13+) or names, never both. */
   readonly usesTopicIds: boolean;

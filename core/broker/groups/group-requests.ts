@@ -8,7 +8,6 @@ import type { LeaveGroup } from '../../protocol/messages/13-leave-group.ts';
 import type { SyncGroup } from '../../protocol/messages/14-sync-group.ts';
 import type { DescribeGroups } from '../../protocol/messages/15-describe-groups.ts';
 import type { ListGroups } from '../../protocol/messages/16-list-groups.ts';
-import type { OffsetDelete } from '../../protocol/messages/47-offset-delete.ts';
 import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
 
 /**
@@ -312,27 +311,5 @@ export function listGroups(
         groupState: group.state,
         groupType: group.type,
       })),
-  };
-}
-
-export async function deleteOffsets(
-  groups: GroupCoordinator,
-  request: RequestOf<typeof OffsetDelete>,
-): Promise<ResponseInput<typeof OffsetDelete>> {
-  const wanted = request.topics.flatMap((topic) =>
-    topic.partitions.map(({ partitionIndex }) => ({ topic: topic.name, partition: partitionIndex })),
-  );
-  const { errorCode, partitionErrorCodes } = await groups.offsets.delete(request.groupId, wanted);
-  if (errorCode !== ErrorCode.NONE) return { errorCode, topics: [] };
-  let next = 0;
-  return {
-    errorCode,
-    topics: request.topics.map((topic) => ({
-      name: topic.name,
-      partitions: topic.partitions.map(({ partitionIndex }) => ({
-        partitionIndex,
-        errorCode: partitionErrorCodes[next++] as number,
-      })),
-    })),
   };
 }

@@ -5,7 +5,7 @@
  * client id in each request cannot exhaust memory. The least recently used meter is evicted first. Its client restarts
  * with an empty window, which never increases throttling.
  */
-export const METERS_MAX = 10_000;
+const METERS_MAX = 10_000;
 const UNUSED_MS_MAX = 3_600_000;
 
 export class BoundedMeters<Meter> {

@@ -17,11 +17,9 @@ import { RateWindow, type WindowShape } from './rate-window.ts';
  *
  * Invariant: `open` counts exactly the connections that were admitted and not yet `closed`.
  */
-export type Admission =
+type Admission =
   | { readonly kind: 'accept'; readonly waitMs: number }
   | { readonly kind: 'refuse'; readonly waitMs: number; readonly reason: string };
-
-export type { ConnectionLimits, ListenerLimits } from '../config/connection-limits.ts';
 
 /** A connection that would wait longer than this is rejected immediately, as if the listen backlog were full. */
 const WAIT_MS_MAX = 30_000;

@@ -12,7 +12,7 @@ import { TokenBucket } from './token-bucket.ts';
  * bucket is overdrawn, requests are rejected with THROTTLING_QUOTA_EXCEEDED. Older API versions lack that error, so
  * they are executed and the client is throttled afterward.
  */
-export interface Mutations {
+interface Mutations {
   readonly gate: MutationGate;
   /** The remaining throttle time. */
   throttleMs(): number;

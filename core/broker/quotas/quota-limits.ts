@@ -23,7 +23,7 @@ export interface QuotaHolder {
   readonly clientId: string;
 }
 
-export interface Allowance {
+interface Allowance {
   readonly limit: number;
   /** Clients with the same key share the quota. */
   readonly shareKey: string;

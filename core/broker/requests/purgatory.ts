@@ -10,14 +10,14 @@ import type { Caller } from '../caller.ts';
  * closes. Conditions are checked at most once per tick. Beyond `parkedMax`, requests complete immediately with the
  * current result.
  */
-export type Released = 'condition' | 'timeout' | 'disconnected' | 'full';
+type Released = 'condition' | 'timeout' | 'disconnected' | 'full';
 
 /** Notifies when the condition may have changed. */
 export interface Watched {
   subscribe(listener: () => void): () => void;
 }
 
-export interface Parking {
+interface Parking {
   readonly partitions: readonly Watched[];
   readonly timeoutMs: number;
   readonly connection: Caller;

@@ -14,7 +14,7 @@ import type { BrokerMetrics } from '../telemetry/metrics.ts';
  * Invariant: a request that arrives before the node is ready waits, one per connection. A connection beyond the limits
  * in `quotas/connection-quota.ts` is not read until another closes. After `drain`, no connection is open.
  */
-export interface ListenerRole {
+interface ListenerRole {
   readonly endPoint: EndPoint;
   /** The advertised address. */
   readonly advertised: EndPoint | undefined;
@@ -39,7 +39,7 @@ interface ConnectionEntry {
   state: 'waiting' | 'admitted' | 'throttled' | 'refused' | 'closed';
 }
 
-export interface SocketServerParts {
+interface SocketServerParts {
   readonly clock: Clock;
   readonly config: BrokerConfig;
   readonly metrics: BrokerMetrics;

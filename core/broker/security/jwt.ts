@@ -21,12 +21,12 @@ export interface TokenRules {
   readonly unsecured?: { readonly requiredScopes: readonly string[] };
 }
 
-export interface TokenClaims {
+interface TokenClaims {
   readonly subject: string;
   readonly expiresMs: number;
 }
 
-export interface Token {
+interface Token {
   readonly algorithm: string;
   readonly keyId: string | null;
   readonly claims: Readonly<Record<string, unknown>>;

@@ -9,7 +9,7 @@ import { type KeySet, parseKeySet } from './jwt.ts';
  * Invariant: at most one request is in flight, and none is sent during the backoff, however many clients authenticate.
  * Cached keys are kept if a request fails.
  */
-export interface KeySetSourceOptions {
+interface KeySetSourceOptions {
   readonly url: string;
   readonly refreshMs: number;
   readonly backoffMs: number;

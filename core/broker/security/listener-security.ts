@@ -36,7 +36,7 @@ import { TokenValidators } from './token-validator.ts';
  * Invariant: a PLAINTEXT listener adds no cost per request. Settings are read for each connection and authentication,
  * so dynamic changes apply to the next one.
  */
-export interface ListenerSecurityParts {
+interface ListenerSecurityParts {
   readonly ports: Ports;
   readonly settings: Settings;
   readonly image: ClusterImage;
@@ -44,10 +44,10 @@ export interface ListenerSecurityParts {
   readonly onLog: (message: string) => void;
 }
 
-export type Handle = (frame: Buffer, connection: ServerConnection) => Reply | Promise<Reply>;
+type Handle = (frame: Buffer, connection: ServerConnection) => Reply | Promise<Reply>;
 
 /** A connection's request handler and initial principal. */
-export interface AcceptedConnection {
+interface AcceptedConnection {
   readonly principal: KafkaPrincipal;
   readonly handle: Handle;
   /** Set on SASL listeners: the frame size limit before authentication, and the authentication timeout. */

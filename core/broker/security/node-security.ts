@@ -11,7 +11,7 @@ import { tlsSourceOf } from './listener-security.ts';
  * The security settings for a node's connections to other nodes. As in Kafka, they are those of the target listener.
  * The node's credentials are in the same JAAS entry as that listener's users.
  */
-export interface NodeSecurity {
+interface NodeSecurity {
   readonly ports: LinkPorts;
   readonly login: SaslLogin | undefined;
 }

@@ -7,7 +7,7 @@ import type { BrokerServices } from '../services.ts';
 import { outcomeOf } from './share-reader.ts';
 
 /** Validates the acknowledgements of ShareFetch and ShareAcknowledge and applies them to the share partitions. */
-export interface AcknowledgementRequest {
+interface AcknowledgementRequest {
   readonly groupId: string;
   readonly memberId: string;
   readonly apiVersion: number;

@@ -22,7 +22,7 @@ import { flattened, groupedByTopic } from './by-topic.ts';
  *
  * Retries a bounded number of times while the coordinator is moving, loading or unreachable. All calls are idempotent.
  */
-export interface ClusterPersisterParts {
+interface ClusterPersisterParts {
   readonly nodeId: number;
   readonly image: ClusterImage;
   /** The coordinator on this broker. */

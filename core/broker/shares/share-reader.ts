@@ -32,7 +32,7 @@ export interface ShareRead {
   readonly acquired: readonly AcquiredRange[];
 }
 
-export interface ShareReadRequest {
+interface ShareReadRequest {
   readonly groupId: string;
   readonly memberId: string;
   readonly maxWaitMs: number;

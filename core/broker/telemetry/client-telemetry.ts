@@ -15,7 +15,7 @@ import { ZERO_UUID } from '../../protocol/writer.ts';
  * Invariant: a client's subscription id changes exactly when its subscriptions do. At most `INSTANCES_MAX` clients are
  * tracked. The least recently used is evicted first, and any client expires after three idle intervals.
  */
-export const INSTANCES_MAX = 16_384;
+const INSTANCES_MAX = 16_384;
 const EXPIRY_MS_MIN = 60_000;
 /** zstd, lz4, gzip, snappy, in order of preference. */
 const COMPRESSION_TYPES: readonly number[] = [4, 3, 1, 2];

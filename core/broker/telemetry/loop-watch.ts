@@ -15,7 +15,7 @@ const LINE_MS_MIN = 600_000;
 /** If the thread was runnable for more than a tenth of the time without a core, other processes are the bottleneck. */
 const RAN_MIN = 0.9;
 
-export interface LoopWatchParts {
+interface LoopWatchParts {
   readonly clock: Clock;
   readonly use: () => LoopUse;
   readonly metrics: BrokerMetrics;

@@ -13,7 +13,7 @@ import { type LocalMarkers, mustRetry } from './local-markers.ts';
  *
  * Invariant: each call makes one attempt, at the current leaders; the caller retries the partitions that are left.
  */
-export interface ClusterMarkersParts {
+interface ClusterMarkersParts {
   readonly nodeId: number;
   readonly image: ClusterImage;
   readonly local: LocalMarkers;

@@ -21,7 +21,7 @@ import { beginVerification, type Write, type WritePermission, type Writer } from
  * Invariant: a new verification begins before each request to the coordinator, including retries. Retries wait for the
  * producer's previous transaction to end, and that end invalidates earlier verifications.
  */
-export interface TransactionVerifierParts {
+interface TransactionVerifierParts {
   readonly nodeId: number;
   readonly image: ClusterImage;
   readonly transactions: TransactionCoordinator;
@@ -40,7 +40,7 @@ interface Item {
   readonly settle: (errorCodes: readonly number[]) => void;
 }
 
-export const TRANSACTION_VERSION_OF_IMPLICIT_ADD = 2;
+const TRANSACTION_VERSION_OF_IMPLICIT_ADD = 2;
 /** The first version for brokers. */
 const MANY_SINCE = 4;
 const TRANSACTIONS_MAX = 500;

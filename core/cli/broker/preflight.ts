@@ -7,7 +7,7 @@ import { UsageError } from '../../support/usage-error.ts';
 import { JOINING } from './daemon-protocol.ts';
 import type { LaunchPlan } from './launch-plan.ts';
 
-export interface PreflightOptions {
+interface PreflightOptions {
   readonly isTemporary: boolean;
   readonly isDetached: boolean;
   /** Whether to log the warnings of the validation. */

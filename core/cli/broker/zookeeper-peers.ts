@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { lockFile } from '../../ports/real/file-lock.ts';
 import { attempt } from '../../support/errors.ts';
 
-export interface ZooKeeperPeer {
+interface ZooKeeperPeer {
   readonly nodeId: number;
   readonly pid: number;
 }

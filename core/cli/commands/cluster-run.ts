@@ -15,7 +15,7 @@ import { onNpxEnd } from '../kit/npx-end.ts';
 import { onOwnerGone } from '../kit/temporary.ts';
 import { readProperties } from '../kit/text-file.ts';
 
-export interface ClusterRun extends Pick<LocalClusterOptions, 'data' | 'layout' | 'settings'> {
+interface ClusterRun extends Pick<LocalClusterOptions, 'data' | 'layout' | 'settings'> {
   readonly topics: readonly NewTopic[];
   readonly controlPort: number | undefined;
   readonly registryPort?: number;

@@ -31,7 +31,7 @@ export const PROPERTIES = [
 
 export type Format = (record: ConsumerRecord) => Buffer | string;
 
-export interface Deserializers {
+interface Deserializers {
   readonly key: TextOf | null;
   readonly value: TextOf | null;
   readonly headers: TextOf | null;

@@ -31,7 +31,7 @@ interface FileLine extends TopicPartition {
   readonly offset: number;
 }
 
-export type ResetPlan =
+type ResetPlan =
   Exclude<ResetTarget, { readonly kind: 'each' }> | { readonly kind: 'file'; readonly lines: readonly FileLine[] };
 
 export function resetPlanOf(options: ResetFlags): ResetPlan {

@@ -34,7 +34,7 @@ export async function startDirMoves(admin: Admin, moves: readonly ReplicaMove[],
   }
 }
 
-export interface DirMoveState extends ReplicaMove {
+interface DirMoveState extends ReplicaMove {
   readonly state: 'completed' | 'in progress' | 'not begun' | 'no such replica';
   /** Null if the broker has no such replica. */
   readonly currentDir: string | null;

@@ -1,11 +1,11 @@
 import type { TopicPartition } from '../../client/consumer/topic-partition.ts';
 
 /** Plans `mqlab reassign --generate`: spreads replicas evenly over the brokers and keeps each replication factor. */
-export interface Placed extends TopicPartition {
+interface Placed extends TopicPartition {
   readonly replicas: readonly number[];
 }
 
-export interface PlaceableBroker {
+interface PlaceableBroker {
   readonly id: number;
   readonly rack: string | null;
 }

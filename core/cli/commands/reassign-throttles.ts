@@ -12,7 +12,7 @@ interface Placed extends TopicPartition {
   readonly replicas: readonly number[];
 }
 
-export interface ThrottledMoves {
+interface ThrottledMoves {
   /** Reassignments already in progress. */
   readonly moving: readonly OngoingReassignment[];
   /** The current replicas of each target, in the same order. */

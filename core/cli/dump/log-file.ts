@@ -22,7 +22,7 @@ export interface DumpedLine {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-export interface LogDumpOptions {
+interface LogDumpOptions {
   readonly records: boolean;
   /** Decodes keys and values, or null to omit them. */
   readonly payload: RecordDecoder | null;

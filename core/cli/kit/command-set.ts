@@ -12,7 +12,7 @@ export interface CommandSet {
 }
 
 /** The sections of `mqlab --help`, in order. */
-export const HELP_GROUPS = [
+const HELP_GROUPS = [
   'Test your own service:',
   'Learn:',
   'Run a broker:',
@@ -21,7 +21,7 @@ export const HELP_GROUPS = [
   'Measure:',
 ] as const;
 
-export type HelpGroup = (typeof HELP_GROUPS)[number];
+type HelpGroup = (typeof HELP_GROUPS)[number];
 
 /**
  * Loads only the command called `name`, which takes less than half the time of loading all. Loads all commands if none

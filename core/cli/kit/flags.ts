@@ -86,7 +86,7 @@ export function command(shape: CommandShape): Command {
 }
 
 /** Like `command`, for an existing Command. */
-export function withFlags(made: Command, shape: CommandShape): Command {
+function withFlags(made: Command, shape: CommandShape): Command {
   const actions = shape.actions ?? [];
   for (const each of [...actions, ...shape.flags]) {
     // The help lists the required flags, unless the list is too long to be useful.
@@ -141,7 +141,7 @@ export function pathOf(made: Command): string {
   return made.parent === null ? made.name() : `${pathOf(made.parent)} ${made.name()}`;
 }
 
-export interface FlagRule {
+interface FlagRule {
   /** The flag requires one of these flags. */
   readonly with?: readonly string[];
   /** The flag cannot be used with any of these flags. */

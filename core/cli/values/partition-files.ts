@@ -3,7 +3,7 @@ import { UsageError } from '../../support/usage-error.ts';
 import { readJson } from '../kit/text-file.ts';
 
 /** Reads the JSON files of Kafka's admin scripts: `{"version":1,"partitions":[{"topic":"t","partition":0,…}]}`. */
-export type FilePartition = TopicPartition & Readonly<Record<string, unknown>>;
+type FilePartition = TopicPartition & Readonly<Record<string, unknown>>;
 
 /** Throws UsageError for an invalid or duplicate partition. */
 export function readPartitions(flag: string, path: string): readonly FilePartition[] {

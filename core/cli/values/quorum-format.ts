@@ -21,7 +21,7 @@ export interface QuorumFlags {
   readonly initialControllers?: string | boolean;
 }
 
-export interface QuorumFormat {
+interface QuorumFormat {
   /** The initial voters, or null for a node that joins a quorum. */
   readonly voters: VoterSet | null;
   /** The id of the metadata log directory. */

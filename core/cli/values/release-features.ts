@@ -26,7 +26,7 @@ const NEEDS: Readonly<Record<string, string>> = {
   'eligible.leader.replicas.version=1': `${METADATA_FEATURE}=23 (4.0-IV1)`,
 };
 
-export interface FeatureLevel {
+interface FeatureLevel {
   readonly name: string;
   readonly level: number;
 }

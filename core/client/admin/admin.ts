@@ -47,23 +47,19 @@ import {
 } from './transactions.ts';
 
 export type { AclBinding, AclBindingFilter } from './acls.ts';
-export type { CallOptions, ClusterDescription } from './admin-calls.ts';
+export type { ClusterDescription } from './admin-calls.ts';
 export type {
-  FeatureDescription,
   FeatureUpdate,
   NewRaftVoter,
   QuorumDescription,
   QuorumReplica,
-  RaftVoter,
 } from './cluster.ts';
 export type { ConfigChange, ConfigChanges, ConfigEntry, ConfigResource } from './configs.ts';
-export type { ScramChange, ScramDescription } from './credentials.ts';
-export type { CommittedOffset, ShareGroupOffset } from './group-positions.ts';
-export type { GroupDescription, GroupFilter, GroupListing, GroupMemberDescription } from './groups.ts';
-export type { LogDirDescription, ReplicaInLogDir, ReplicaMove } from './log-dirs.ts';
-export type { ListOffsetsOptions, OffsetQuery, OffsetSpec } from './log-ends.ts';
-export type { DeletionPoint, ElectionType, OngoingReassignment, Reassignment } from './partitions.ts';
-export type { ItemResult, ItemResults } from './parts.ts';
+export type { CommittedOffset } from './group-positions.ts';
+export type { GroupDescription, GroupListing } from './groups.ts';
+export type { LogDirDescription, ReplicaMove } from './log-dirs.ts';
+export type { OffsetSpec } from './log-ends.ts';
+export type { ElectionType, OngoingReassignment } from './partitions.ts';
 
 /** A topic to create. */
 export interface NewTopic {

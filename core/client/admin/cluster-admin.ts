@@ -31,7 +31,7 @@ import {
 } from './partitions.ts';
 import { allValues, type ItemResults } from './parts.ts';
 
-export interface DescribeClusterOptions extends CallOptions {
+interface DescribeClusterOptions extends CallOptions {
   /** Include registered brokers that are fenced. Needs Kafka 4.0. Default: false. */
   readonly includeFencedBrokers?: boolean;
 }

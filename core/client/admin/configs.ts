@@ -7,7 +7,7 @@ import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import { asPart, type ItemResults } from './parts.ts';
 
 /** Describes and incrementally alters the settings of topics, brokers, groups, client metrics and loggers (KIP-339). */
-export const RESOURCE_TYPES = {
+const RESOURCE_TYPES = {
   topic: 2,
   broker: 4,
   'broker-logger': 8,

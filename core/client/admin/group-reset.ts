@@ -16,7 +16,7 @@ export type ResetTarget =
   /** One offset per partition, keyed by `keyOf`. */
   | { readonly kind: 'each'; readonly offsets: ReadonlyMap<string, number> };
 
-export interface OffsetMove extends TopicPartition {
+interface OffsetMove extends TopicPartition {
   /** Null if no offset is committed. */
   readonly current: number | null;
   readonly offset: number;
@@ -24,7 +24,7 @@ export interface OffsetMove extends TopicPartition {
   readonly outside?: { readonly wanted: number; readonly first: number; readonly last: number };
 }
 
-export interface GroupReset {
+interface GroupReset {
   readonly groupId: string;
   readonly isShare: boolean;
   readonly moves: readonly OffsetMove[];

@@ -18,7 +18,7 @@ export interface LogDirDescription {
   readonly replicas: readonly ReplicaInLogDir[];
 }
 
-export interface ReplicaInLogDir extends TopicPartition {
+interface ReplicaInLogDir extends TopicPartition {
   readonly sizeBytes: number;
   /** The lag behind the high watermark. For a future replica, the lag behind the current replica. */
   readonly offsetLag: number;

@@ -36,7 +36,7 @@ export interface RecordCount extends TopicPartition {
   error: ClientError | null;
 }
 
-export interface CountOptions {
+interface CountOptions {
   /** The most Fetch requests to send to each broker. A response has about 1 MiB at most. */
   readonly requestsMax: number;
   readonly timeoutMs: number;
@@ -181,7 +181,7 @@ function advance(count: RecordCount, data: PartitionData): ClientError | null {
   return null;
 }
 
-export interface KeySample extends Pick<RecordCount, 'nextOffset' | 'firstRecordOffset' | 'bytes'> {
+interface KeySample extends Pick<RecordCount, 'nextOffset' | 'firstRecordOffset' | 'bytes'> {
   /** Of the committed records before `nextOffset`. They are views of the response. */
   readonly keys: readonly (Buffer | null)[];
   /** The stored size of the fetched batches, divided by the offsets that they cover. */

@@ -5,7 +5,7 @@ import type { AdminCalls, CallOptions } from './admin-calls.ts';
 import type { ItemResult, ItemResults } from './parts.ts';
 
 /** Topic metadata requests of the admin client. */
-export type MetadataResponse = ResponseOf<typeof MetadataApi>;
+type MetadataResponse = ResponseOf<typeof MetadataApi>;
 
 /** Makes one attempt at any broker. Null means all topics. */
 export async function fetchMetadata(calls: AdminCalls, names: readonly string[] | null): Promise<MetadataResponse> {

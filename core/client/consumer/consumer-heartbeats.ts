@@ -7,7 +7,7 @@ import type { AssignedTopic, HeartbeatProtocol, HeartbeatResponse } from './epoc
  * The state that a member reports in ConsumerGroupHeartbeat (KIP-848): all fields on joining, then only those that
  * changed.
  */
-export interface ConsumerMemberState {
+interface ConsumerMemberState {
   /** Sorted. */
   topics(): readonly string[];
   /** An RE2 pattern for the broker to match, or null. */

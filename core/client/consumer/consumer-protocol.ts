@@ -47,7 +47,7 @@ const Assignment = message(
   },
 );
 
-export interface MemberMetadata {
+interface MemberMetadata {
   readonly topics: readonly string[];
   readonly userData: Buffer | null;
   readonly ownedPartitions: readonly TopicPartition[];

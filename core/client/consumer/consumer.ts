@@ -43,8 +43,6 @@ export interface ConsumerOptions<K, V> {
   readonly onCommitError?: (error: ClientError) => void;
 }
 
-export type { CommitCallback } from './commits.ts';
-
 const CLOSE_TIMEOUT_MS = 30_000;
 
 /** The components that exist only with a group.id. */

@@ -35,7 +35,7 @@ const PROTOCOL_TYPE = 'consumer';
 const JOIN_EXTRA_MS = 5_000;
 
 /** The consumer state that the join needs. */
-export interface GroupView {
+interface GroupView {
   /** The current subscription. */
   topics(): readonly string[];
   owned(): readonly TopicPartition[];

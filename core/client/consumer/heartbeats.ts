@@ -12,7 +12,7 @@ import type { CoordinatorLink } from './coordinator-link.ts';
  *
  * Invariants: there is one timer and at most one request in flight. A response for an earlier membership is dropped.
  */
-export interface HeartbeatMember {
+interface HeartbeatMember {
   readonly isMember: boolean;
   readonly isJoining: boolean;
   readonly committer: Committer;

@@ -87,5 +87,3 @@ export interface OffsetAndMetadata {
 
 /** An offset to commit, with its partition. */
 export interface PartitionOffset extends TopicPartition, OffsetAndMetadata {}
-
-export { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, MAX_TIMESTAMP } from './timestamps.ts';

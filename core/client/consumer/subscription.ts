@@ -60,7 +60,7 @@ export interface RebalanceListener {
   onPartitionsLost?(partitions: readonly TopicPartition[]): void | Promise<void>;
 }
 
-export type SubscriptionMode =
+type SubscriptionMode =
   | { readonly kind: 'none' }
   | { readonly kind: 'topics'; readonly topics: ReadonlySet<string> }
   | { readonly kind: 'pattern'; readonly pattern: RegExp }

@@ -49,7 +49,7 @@ function isBefore(a: ProducerBatch, b: ProducerBatch): boolean {
   return distance > 0 ? distance < 0x4000_0000 : distance < -0x4000_0000;
 }
 
-export interface AccumulatorOptions {
+interface AccumulatorOptions {
   readonly batchBytes: number;
   readonly lingerMs: number;
   readonly memoryBytesMax: number;
@@ -58,7 +58,7 @@ export interface AccumulatorOptions {
 }
 
 /** `opened` means that a batch was started or filled, so the sender should wake up. */
-export type AppendResult = 'appended' | 'opened' | 'no-memory';
+type AppendResult = 'appended' | 'opened' | 'no-memory';
 
 const FREE_BUFFERS_MAX = 4_096;
 

@@ -22,7 +22,7 @@ export interface ProducerIdentity {
   readonly epoch: number;
 }
 
-export const IN_FLIGHT_MAX = 5;
+const IN_FLIGHT_MAX = 5;
 const SEQUENCE_MODULUS = 0x8000_0000;
 const EPOCH_MAX = 0x7fff;
 

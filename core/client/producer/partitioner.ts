@@ -2,7 +2,7 @@ import type { Random } from '../../ports/random.ts';
 import type { ProducerRecord } from './record.ts';
 
 /** The argument of a {@link Partitioner}. `key` and `value` are already serialized. */
-export interface PartitionerInput {
+interface PartitionerInput {
   readonly record: ProducerRecord;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;

@@ -19,7 +19,7 @@ import type { SenderMetrics } from './sender-metrics.ts';
 const NO_TRANSACTION_TIMEOUT_MS = 0x7fff_ffff;
 
 /** Wakes up the sender, now or at a monotonic time. */
-export interface Waker {
+interface Waker {
   wake(): void;
   wakeAt(dueMs: number): void;
 }

@@ -28,7 +28,7 @@ import type { ProducerIdentity } from './idempotence.ts';
  *
  * Every call retries for max.block.ms. After TIMEOUT the outcome is unknown, and the same call can be repeated.
  */
-export type TransactionErrorKind = 'abort' | 'fatal';
+type TransactionErrorKind = 'abort' | 'fatal';
 
 /**
  * An error in a transaction. If `disposition` is `abort`, call `abortTransaction` and continue. If it is `fatal`, close

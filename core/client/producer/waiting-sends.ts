@@ -24,7 +24,7 @@ export interface WaitingSend {
   onSettled: (() => void) | null;
 }
 
-export interface WaitingView {
+interface WaitingView {
   /** The topics and their metadata queues. */
   topics(): Iterable<{ readonly name: string; readonly waiting: WaitingSend[] }>;
   metadataTimeout(topic: string): ClientError;

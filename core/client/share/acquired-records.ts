@@ -19,7 +19,7 @@ export interface AcquiredRange {
   readonly deliveryCount: number;
 }
 
-export interface AcquiredRecords<K, V> {
+interface AcquiredRecords<K, V> {
   readonly records: readonly ShareRecord<K, V>[];
   /**
    * Acquired offsets that are not returned: gaps, corrupt batches (rejected) and records that fail to deserialize

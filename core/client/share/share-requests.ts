@@ -27,7 +27,7 @@ export interface Acquired {
   readonly ranges: readonly AcquiredRange[];
 }
 
-export interface ShareEvents {
+interface ShareEvents {
   onAcquired(acquired: Acquired): void;
   /** Called with the result of acknowledgements, or with an error if they were lost. */
   onVerdicts(nodeId: number, acks: PartitionAcks, error: ClientError | null): void;

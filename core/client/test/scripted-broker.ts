@@ -20,7 +20,7 @@ import { type Reply, ServerConnection } from '../../rpc/server-connection.ts';
  * All brokers and partitions share one list of values, so a new leader has everything that the old one accepted. The
  * sequence of the first batch of a request is checked as on a real broker.
  */
-export type Verdict =
+type Verdict =
   /** Append if the sequence is valid, and respond. */
   | 'append'
   /** Append, then close the connection without responding. */
@@ -47,7 +47,7 @@ const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const NOT_LEADER = 6;
 
 /** The state that the brokers share. */
-export class ScriptedCluster {
+class ScriptedCluster {
   readonly log: string[] = [];
   readonly sequences = new Map<string, { next: number; batches: { base: number; offset: number }[] }>();
   readonly nodes: { readonly nodeId: number; readonly host: string; readonly port: number }[] = [];
@@ -63,7 +63,7 @@ export class ScriptedCluster {
   }
 }
 
-export class ScriptedBroker {
+class ScriptedBroker {
   readonly seen: SeenBatch[] = [];
   producerIds = 0;
   /** The epoch that InitProducerId returns. */

@@ -16,7 +16,7 @@ import { idOf, replay, rulesWith } from './helpers.ts';
  * For property tests: the events that can happen in a cluster with five brokers, two log directories each, and three
  * topics.
  */
-export type ClusterEvent =
+type ClusterEvent =
   | {
       readonly kind: 'register';
       readonly broker: number;

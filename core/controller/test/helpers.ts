@@ -16,7 +16,7 @@ export function replay(image: ClusterImage, records: readonly NewMetadataRecord[
   for (const record of records) image.replay(decodeMetadataRecord(encodeMetadataRecord(record)) as MetadataRecord);
 }
 
-export interface BrokerShape {
+interface BrokerShape {
   readonly fenced?: boolean;
   readonly inControlledShutdown?: boolean;
   readonly rack?: string | null;
@@ -49,7 +49,7 @@ export function cluster(brokers: number): ClusterImage {
   return image;
 }
 
-export interface PartitionShape {
+interface PartitionShape {
   readonly replicas: readonly number[];
   readonly isr?: readonly number[];
   readonly leader?: number;

@@ -21,7 +21,7 @@ import { Control } from './control.ts';
 import { ControlError } from './fault-host.ts';
 import { ROUTES, type Route } from './routes.ts';
 
-export const BODY_BYTES_MAX = 64 * 1024;
+const BODY_BYTES_MAX = 64 * 1024;
 const CONNECTIONS_MAX = 256;
 const HOST = '127.0.0.1';
 

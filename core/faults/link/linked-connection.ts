@@ -21,9 +21,9 @@ import { Lane, type LaneSpeed } from './lane.ts';
 /** Reading stops while more than this is delayed. Senders see the other direction in `queuedBytes`. */
 const INCOMING_BYTES_MAX = 256 * 1024;
 
-export type Way = 'incoming' | 'outgoing';
+type Way = 'incoming' | 'outgoing';
 
-export interface LinkOwner {
+interface LinkOwner {
   /** Asked before bytes pass. If it returns true, they are lost and the connection closes. */
   loses(way: Way): boolean;
   onClosed(): void;

@@ -11,7 +11,7 @@ import { LinkedConnection } from './linked-connection.ts';
 export type LinkDirection = 'both' | 'to-broker' | 'to-app';
 
 /** Identifies a broker: its node id or its address. */
-export type LinkKey = number | string;
+type LinkKey = number | string;
 
 interface Attachment {
   /** Who is at the other end of the connection. */

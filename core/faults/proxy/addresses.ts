@@ -4,7 +4,7 @@ import type { Api } from '../../protocol/schema.ts';
 import type { Body } from '../request-subjects.ts';
 
 /** A broker's address within a decoded response. The proxy overwrites it in place. */
-export interface Endpoint {
+interface Endpoint {
   readonly nodeId?: number;
   readonly brokerId?: number;
   host: string;

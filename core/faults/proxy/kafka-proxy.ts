@@ -47,7 +47,7 @@ export interface KafkaProxyOptions {
   readonly onLog?: (message: string) => void;
 }
 
-export interface ProxiedBroker {
+interface ProxiedBroker {
   readonly nodeId: number;
   /** The address that the broker advertises. */
   readonly upstream: Address;

@@ -31,7 +31,7 @@ import type { Message, Translator } from './translator.ts';
 const REQUEST_BYTES_MAX = 100 * 1024 * 1024;
 const IN_FLIGHT_MAX = 1024;
 
-export interface SessionParts {
+interface SessionParts {
   readonly clusterPorts: { readonly clock: Clock; readonly login?: SaslLogin | undefined };
   readonly faults: FaultSource;
   readonly rewriter: ResponseRewriter;

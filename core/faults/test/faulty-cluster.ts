@@ -14,7 +14,7 @@ import { FaultEngine } from '../fault-engine.ts';
 import { KafkaProxy } from '../proxy/kafka-proxy.ts';
 
 export const PLACES = ['broker', 'proxy'] as const;
-export type Place = (typeof PLACES)[number];
+type Place = (typeof PLACES)[number];
 
 export interface FaultyCluster {
   readonly ports: Ports;

@@ -20,7 +20,7 @@ export interface AssignmentSpec {
   readonly assignable?: TopicPartitions;
 }
 
-export type Assignment = ReadonlyMap<string, TopicPartitions>;
+type Assignment = ReadonlyMap<string, TopicPartitions>;
 
 export type Assignor = (spec: AssignmentSpec) => Assignment;
 

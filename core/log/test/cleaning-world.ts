@@ -193,7 +193,7 @@ export class CleaningWorld {
 }
 
 /** Read as a fetch does, a few bytes at a time; offsets must rise. */
-export function batchesOf(log: Log, maxOffset = log.logEndOffset): RecordBatch[] {
+function batchesOf(log: Log, maxOffset = log.logEndOffset): RecordBatch[] {
   const found: RecordBatch[] = [];
   for (let offset = log.logStartOffset; ;) {
     const result = log.read(offset, { maxBytes: 300, maxOffset, minOneBatch: true });

@@ -92,7 +92,7 @@ export function batch(values: readonly string[], timestamp = T0, options: BatchO
   });
 }
 
-export interface SeenRecord {
+interface SeenRecord {
   readonly offset: number;
   readonly value: string;
   readonly timestamp: number;

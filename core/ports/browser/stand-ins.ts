@@ -21,7 +21,7 @@ const STAND_INS: Readonly<Record<string, string>> = {
 };
 const ABSENT = '\0absent:';
 
-export type StandInOptions = {
+type StandInOptions = {
   /** The checkout root, to which module URLs are relative. */
   readonly top: string;
   /** Additional shims: paths by module name. */

@@ -22,7 +22,7 @@ interface Handle {
 let receiveBuffer: Buffer | undefined;
 
 /** Receives a chunk that is valid only during the call. Returning false stops reading. */
-export type OnRead = (chunk: Buffer) => boolean;
+type OnRead = (chunk: Buffer) => boolean;
 
 /** The option of node:net that reads into the shared buffer. */
 export function onReadOption(onRead: OnRead): net.OnReadOpts {

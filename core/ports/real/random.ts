@@ -38,7 +38,7 @@ export function realRandom(): Random {
 }
 
 /** Sets the version 4 and variant bits (RFC 9562) in place. */
-export function stampUuid(bytes: Buffer): Buffer {
+function stampUuid(bytes: Buffer): Buffer {
   bytes[6] = (bytes[6]! & 0x0f) | 0x40;
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;
   return bytes;

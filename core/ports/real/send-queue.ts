@@ -20,13 +20,13 @@ import { posix } from './posix.ts';
 import type { SendfileCall } from './sendfile.ts';
 
 /** Smaller slices are copied into the surrounding write, which is cheaper than a separate call. */
-export const SENDFILE_BYTES_MIN = 32 * 1024;
+const SENDFILE_BYTES_MIN = 32 * 1024;
 /** The size of the stream write that waits for a full socket. */
-export const TAIL_BYTES = 64 * 1024;
+const TAIL_BYTES = 64 * 1024;
 /** The chunk size for copying a large slice without sendfile, and for TLS. A multiple of the largest TLS record. */
-export const COPY_BYTES = 256 * 1024;
+const COPY_BYTES = 256 * 1024;
 /** A connection yields to the others after sending this much with sendfile. */
-export const TURN_BYTES_MAX = 4 * 1024 * 1024;
+const TURN_BYTES_MAX = 4 * 1024 * 1024;
 /** Buffers up to this total are concatenated. Larger totals use a vectored write. */
 const JOIN_BYTES_MAX = 32 * 1024;
 /** Shared scratch space. It is filled and sent within one call. */
@@ -53,7 +53,7 @@ interface PendingSlice {
 
 type Item = Uint8Array | PendingSlice;
 
-export interface SendQueueOwner {
+interface SendQueueOwner {
   /** Called when the queue becomes empty. */
   onEmpty(): void;
   onFailure(code: string): void;

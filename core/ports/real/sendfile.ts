@@ -3,7 +3,7 @@
  */
 import { EAGAIN, EINTR, errnoName, posix } from './posix.ts';
 
-export type SendfileResult =
+type SendfileResult =
   | { readonly kind: 'sent'; readonly bytes: number }
   /** The socket buffer is full. */
   | { readonly kind: 'full' }

@@ -11,14 +11,14 @@ import type { SimLife } from './process.ts';
 import type { SimRandom } from './random.ts';
 import type { SimWorld } from './world.ts';
 
-export interface DirectoryNode {
+interface DirectoryNode {
   readonly kind: 'directory';
   readonly entries: Map<string, DiskNode>;
   /** The disk's change counter when the entries last changed. */
   changedAt: number;
 }
 
-export type DiskNode = DirectoryNode | Inode;
+type DiskNode = DirectoryNode | Inode;
 
 export interface DiskOperation {
   readonly kind: 'open' | 'append' | 'writeAt' | 'read' | 'flush' | 'truncate' | 'rename' | 'remove' | 'flushDirectory';
@@ -28,10 +28,10 @@ export interface DiskOperation {
 }
 
 /** An injected fault for an operation. `delayMs` applies only to flushes, because other operations take no time. */
-export type DiskVerdict = undefined | { readonly error: string } | { readonly delayMs: number };
+type DiskVerdict = undefined | { readonly error: string } | { readonly delayMs: number };
 
 /** ENOSPC rejects writes that need more space. The others reject all writes. Reads still work. */
-export type DiskFailure = 'ENOSPC' | 'EIO' | 'EROFS';
+type DiskFailure = 'ENOSPC' | 'EIO' | 'EROFS';
 
 const WRITINGS: ReadonlySet<DiskOperation['kind']> = new Set([
   'append',
@@ -53,7 +53,7 @@ interface JournalEntry {
   readonly undo: () => void;
 }
 
-export interface PowerCutReport {
+interface PowerCutReport {
   readonly outcomes: ReadonlyMap<string, PowerCutOutcome>;
   readonly entriesLost: number;
 }

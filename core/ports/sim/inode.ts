@@ -13,7 +13,7 @@ const PAGE_BYTES = 4096;
 const SECTOR_BYTES = 512;
 const EMPTY = Buffer.alloc(0);
 
-export interface Layer {
+interface Layer {
   /** The length at the layer's start. */
   readonly baseSize: number;
   /** The contents of each modified page at the layer's start, by page number. */

@@ -59,9 +59,9 @@ export interface NetworkEvent {
 export type NetworkVerdict =
   'deliver' | 'drop-connection-before' | 'drop-connection-after' | { readonly delayMs: number };
 
-export type NetworkInterceptor = (event: NetworkEvent) => NetworkVerdict;
+type NetworkInterceptor = (event: NetworkEvent) => NetworkVerdict;
 
-export interface SimNetworkSettings {
+interface SimNetworkSettings {
   /** The bytes that a sender can have outstanding before the receiver reads them. */
   windowBytes: number;
   /** How long data can go unacknowledged before the connection fails with ETIMEDOUT. */

@@ -19,14 +19,14 @@ export const EVENT_DEFER = 2;
 export const EVENT_SPAWN = 3;
 export const EVENT_NETWORK = 4;
 export const EVENT_DISK = 5;
-export const EVENT_PLAN = 6;
+const EVENT_PLAN = 6;
 
 const START_TIME_MS_DEFAULT = Date.UTC(2026, 0, 1);
 const EVENTS_PER_RUN_MAX = 50_000_000;
 /** More events than this at one instant indicate an infinite loop. */
 const EVENTS_PER_INSTANT_MAX = 1_000_000;
 
-export interface SimWorldOptions {
+interface SimWorldOptions {
   readonly seed: number;
   /** The wall clock time at virtual time 0. */
   readonly startTimeMs?: number;
@@ -50,13 +50,13 @@ export interface RunOptions {
   readonly maxEvents?: number;
 }
 
-export interface RunResult {
+interface RunResult {
   readonly reason: 'until' | 'time' | 'empty';
   readonly events: number;
   readonly timeMs: number;
 }
 
-export interface SimFailure {
+interface SimFailure {
   readonly process: string;
   readonly timeMs: number;
   readonly error: unknown;

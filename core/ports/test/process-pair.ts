@@ -28,7 +28,7 @@ export interface ProcessPair {
 
 export type OpenProcessPair = () => ProcessPair;
 
-export interface RealProcessPair extends ProcessPair {
+interface RealProcessPair extends ProcessPair {
   readonly server: RealPorts;
 }
 

@@ -3,7 +3,7 @@ import type { VotersEntry } from '../voter-history.ts';
 import { dynamicVoter, VoterSet } from '../voters.ts';
 
 /** The directory ids of voters, by node id. */
-export type VoterKeys = Readonly<Record<number, string>>;
+type VoterKeys = Readonly<Record<number, string>>;
 
 const sets = new Map<string, VoterSet>();
 

@@ -4,7 +4,7 @@ import { type DynamicStart, SimQuorum } from './sim-quorum.ts';
 const FAULTS_MS = 1800;
 const HEALED_MS = 8000;
 
-export interface PlanResult {
+interface PlanResult {
   readonly hash: string;
   readonly acknowledged: number;
   readonly committed: number;

@@ -16,7 +16,7 @@ import { type Entry, keysOf, ModelLog, voterSetOf } from './model-log.ts';
 export { ModelLog };
 
 /** The probabilities that shape a history, each from 0 to 1. */
-export interface Style {
+interface Style {
   /** Messages are taken in any order, and some get lost. */
   readonly disorder: number;
   readonly crashes: number;

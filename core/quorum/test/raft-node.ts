@@ -79,7 +79,7 @@ export class Node {
   }
 }
 
-export type Sent = Extract<Effect, { kind: 'send' }>;
+type Sent = Extract<Effect, { kind: 'send' }>;
 export const sends = (effects: readonly Effect[], kind: PeerRequest['kind']): Sent[] =>
   effects.filter((effect): effect is Sent => effect.kind === 'send' && effect.request.kind === kind);
 export const persisted = (effects: readonly Effect[]): ElectionState | undefined => {

@@ -30,7 +30,7 @@ export const SIM_SETTINGS: QuorumSettings = {
   retentionMaxBytes: 14_000,
 };
 
-export const CLUSTER_ID = 'bXFsYWItc2ltdWxhdGVkMA';
+const CLUSTER_ID = 'bXFsYWItc2ltdWxhdGVkMA';
 
 /** `initial`: the first voters are formatted as a dynamic quorum. `upgraded`: they start as a static one. */
 export type DynamicStart = 'initial' | 'upgraded';

@@ -7,7 +7,7 @@
 import avsc, { type Type } from 'avsc';
 import { isJsonObject, type JsonObject } from '../json-values.ts';
 
-export interface AvroField {
+interface AvroField {
   readonly name: string;
   readonly aliases: readonly string[];
   readonly type: Type;

@@ -13,7 +13,7 @@ const NAMED = new Set(['record', 'error', 'enum', 'fixed']);
 const STEPS = { use: 15, definition: 30, record: 200 } as const;
 
 /** Finds the definition of a type by its full name. */
-export type Definitions = (fullName: string) => JsonObject | undefined;
+type Definitions = (fullName: string) => JsonObject | undefined;
 
 /** @throws Error if a type is not defined, or the result would be too large to compile. */
 export function inlineAvro(

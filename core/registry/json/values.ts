@@ -2,7 +2,7 @@
 import { canonicalJson, isJsonObject, type JsonObject } from '../json-values.ts';
 import type { WorkBudget } from '../work-budget.ts';
 
-export const ALL_TYPES: readonly string[] = ['null', 'boolean', 'object', 'array', 'number', 'string'];
+const ALL_TYPES: readonly string[] = ['null', 'boolean', 'object', 'array', 'number', 'string'];
 
 /** Whether the reader's value of a keyword allows everything that the writer's other value does. */
 type Allows = (read: unknown, written: unknown) => boolean;

@@ -24,7 +24,7 @@ export interface ProtoFile {
 }
 
 /** Returns the text of an import, or undefined. */
-export type ReadImport = (name: string) => string | undefined;
+type ReadImport = (name: string) => string | undefined;
 
 const OPTIONS = { keepCase: true };
 

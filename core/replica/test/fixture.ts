@@ -118,7 +118,7 @@ export function append(partition: Partition, count: number, acks = -1) {
   return partition.append(records(count), acks, 'client');
 }
 
-export interface FollowerRead {
+interface FollowerRead {
   readonly brokerId: number;
   readonly offset: number;
   readonly brokerEpoch?: number;

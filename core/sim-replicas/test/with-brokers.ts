@@ -33,7 +33,7 @@ export interface Brokers {
   restart(nodeId: number): Promise<void>;
 }
 
-export interface FetchWish {
+interface FetchWish {
   readonly offset: number;
   readonly version?: number;
   readonly rackId?: string;
@@ -42,7 +42,7 @@ export interface FetchWish {
   readonly leaderEpoch?: number;
 }
 
-export type FetchAnswer = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
+type FetchAnswer = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
 
 const WAIT_MS_MAX = 10_000;
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 const launcher = fileURLToPath(new URL('../../cli/mqlab.js', import.meta.url));
 const endMsMax = 60_000;
 
-export interface ConnectionClosed {
+interface ConnectionClosed {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;

@@ -89,7 +89,7 @@ async function sendStep(
 export const userConnection = (user: string): string => `user ${user}`;
 
 /** Every error code in a response. */
-export function codesIn(response: Json): number[] {
+function codesIn(response: Json): number[] {
   if (response === null || typeof response !== 'object') return [];
   if (Array.isArray(response)) return response.flatMap(codesIn);
   return Object.entries(response as Record<string, Json>).flatMap(([name, value]) =>

@@ -4,7 +4,7 @@ import type { Known } from './known.ts';
 import type { Pair } from './play.ts';
 import type { Found } from './run.ts';
 
-export interface RunData {
+interface RunData {
   readonly pairs: readonly Pair[];
   readonly found: readonly Found[];
   readonly served: readonly string[];

@@ -11,7 +11,7 @@ import type { Campaign } from './verdict.ts';
  *
  * A killed broker is restarted only after every partition that it led accepts writes again, so that the measured gap ends by the election of a new leader.
  */
-export interface CampaignOptions {
+interface CampaignOptions {
   readonly minutes: number;
   /** Ends the campaign after this many kills, instead of after `minutes`. */
   readonly kills?: number;

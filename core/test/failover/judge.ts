@@ -11,7 +11,7 @@ export interface Judgement {
   readonly consumer: ConsumerJudgement | null;
 }
 
-export interface ConsumerJudgement {
+interface ConsumerJudgement {
   /** Delivered offsets, each counted once. */
   readonly read: number;
   /** Delivered again after a rebalance or a restart, as at-least-once allows. */

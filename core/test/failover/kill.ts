@@ -64,7 +64,7 @@ export class GapWatch {
   }
 }
 
-export interface GapSummary {
+interface GapSummary {
   readonly count: number;
   readonly medianMs: number;
   readonly worstMs: number;

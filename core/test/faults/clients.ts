@@ -13,7 +13,7 @@ import { interpreter } from '../foreign/python.ts';
 /** A send results in the record's offset. `commit` commits offset 1, and results in `ok` or the error. */
 type Command = 'send' | 'send-plain' | 'commit';
 
-export interface Client extends AsyncDisposable {
+interface Client extends AsyncDisposable {
   /** `assigned`, `revoked`, `lost` and `record OFFSET`, in order. */
   readonly events: readonly string[];
   run(command: Command): Promise<string>;

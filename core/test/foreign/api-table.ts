@@ -29,7 +29,7 @@ export function provenBy(proof: Proof, apiKey: number): ReadonlyMap<string, read
   return new Map(sorted.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-export interface Guards {
+interface Guards {
   readonly atBrokers: readonly Guard[];
   readonly atControllers: readonly Guard[];
 }

@@ -10,7 +10,7 @@ import { dumpLogs, kafkaClasspath } from './java.ts';
 /** How dump-log shows an entry of a .txnindex file. */
 const txnIndexLine = /^version: \d+ producerId: \d+ firstOffset: \d+ lastOffset: \d+ lastStableOffset: \d+$/;
 
-export interface DumpSummary {
+interface DumpSummary {
   readonly errorLines: readonly string[];
   /** Non-empty files, by kind. */
   readonly files: Readonly<Record<string, number>>;

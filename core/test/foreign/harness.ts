@@ -20,11 +20,11 @@ const readyMsMax = 40_000;
 const stopMsMax = 15_000;
 const stderrCharsMax = 1 << 20;
 
-export const externalBootstrap: string | undefined = process.env.MQLAB_FOREIGN_BOOTSTRAP;
+const externalBootstrap: string | undefined = process.env.MQLAB_FOREIGN_BOOTSTRAP;
 /** False for an external broker, which cannot be killed or restarted and has no accessible data directory. */
 export const owned: boolean = externalBootstrap === undefined;
 
-export interface BrokerOptions {
+interface BrokerOptions {
   /** Kafka settings that override the defaults of these suites. */
   readonly set?: Readonly<Record<string, string | number | boolean>>;
   /** Listeners in addition to the plaintext one: `NAME://HOST:PORT`. */

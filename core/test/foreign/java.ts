@@ -32,7 +32,7 @@ export const tools = {
 } as const;
 
 /** The classpath of Kafka's jars and our own classes. */
-export type Classpath = { readonly classpath: string } | { readonly missing: string };
+type Classpath = { readonly classpath: string } | { readonly missing: string };
 
 let found: Classpath | undefined;
 export function kafkaClasspath(): Classpath {
@@ -64,7 +64,7 @@ export async function java(
 }
 
 /** One error line of dump-log, with the file that it was reading. */
-export interface DumpLogResult {
+interface DumpLogResult {
   readonly batches: number;
   readonly records: number;
   readonly errorLines: readonly string[];
@@ -97,7 +97,7 @@ export async function dumpLog(files: readonly string[], ...switches: readonly st
   return judged(`${stdout}\n${stderr}`, code);
 }
 
-export interface DumpLogCall {
+interface DumpLogCall {
   readonly files: readonly string[];
   readonly switches: readonly string[];
 }

@@ -5,13 +5,13 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 /** Why kcat cannot be used here; undefined when it can. */
 export const kcatMissing: string | undefined = probe();
 
-export interface KcatResult {
+interface KcatResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-export interface KcatOptions {
+interface KcatOptions {
   readonly input?: string;
   readonly msMax?: number;
   /** Called with each whole line of stdout as it comes. */

@@ -7,7 +7,7 @@ import { existingPython } from '@mqlab/bench/common/toolchains/python.ts';
 const directory = fileURLToPath(new URL('python/', import.meta.url));
 const suiteMsMax = 120_000;
 
-export interface CheckResult {
+interface CheckResult {
   readonly name: string;
   /** The end of the traceback. */
   readonly error: string | null;

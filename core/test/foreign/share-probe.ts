@@ -65,7 +65,7 @@ export class ShareProbe {
   }
 }
 
-export class ProbedMember {
+class ProbedMember {
   readonly #probe: ShareProbe;
   readonly #name: string;
 

@@ -16,7 +16,7 @@ export type Outcome =
   /** Kafka's classes rejected the request body or could not decode the response. */
   | { readonly kind: 'failed'; readonly message: string };
 
-export interface ProbeCall {
+interface ProbeCall {
   readonly address: string;
   readonly connection?: string;
   readonly clientId?: string;

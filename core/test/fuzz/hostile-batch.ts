@@ -39,7 +39,7 @@ function damageHeader(random: SimRandom, bytes: Buffer): Buffer {
 }
 
 /** Recomputes the length, format and CRC, as a malicious client would. */
-export function seal(bytes: Buffer): Buffer {
+function seal(bytes: Buffer): Buffer {
   if (bytes.length < BATCH_HEADER_BYTES) return bytes;
   bytes.writeBigInt64BE(0n, 0);
   bytes.writeInt32BE(bytes.length - LOG_OVERHEAD_BYTES, 8);

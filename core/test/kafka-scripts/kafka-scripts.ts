@@ -5,7 +5,7 @@ import { type Flag, shapeOf } from '../../cli/kit/flags.ts';
  * One of Kafka's scripts, its mqlab counterpart and its unsupported options. Most unsupported options are declared with
  * the command. `kafka-scripts.interop.test.ts` compares all of them with the help of the real scripts.
  */
-export interface KafkaScript {
+interface KafkaScript {
   readonly name: string;
   /** The main class, or none if the script has no mqlab counterpart. */
   readonly main?: string;

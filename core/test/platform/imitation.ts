@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-export type Restriction = 'signals' | 'proc' | 'rename' | 'syscalls';
+type Restriction = 'signals' | 'proc' | 'rename' | 'syscalls';
 
 /** The imitation reads /proc itself. */
 export const CAN_IMITATE = process.platform === 'linux';

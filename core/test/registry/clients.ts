@@ -51,7 +51,7 @@ export const CLIENTS = {
   },
 };
 
-export interface RunningClient {
+interface RunningClient {
   write(order: object): Promise<void>;
   read(counts: Readonly<Record<string, number>>): Promise<{ topic: string; order: Record<string, unknown> }[]>;
   kill(): void;

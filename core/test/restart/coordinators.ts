@@ -9,7 +9,7 @@ export const PARTITIONS = [0, 1];
 export const TRANSACTIONAL_IDS = ['x', 'y'];
 
 const KEY_TYPES = { group: 0, transaction: 1 } as const;
-export type CoordinatorKind = keyof typeof KEY_TYPES;
+type CoordinatorKind = keyof typeof KEY_TYPES;
 
 export class Coordinators {
   readonly cluster: SimTestCluster;

@@ -9,7 +9,7 @@ import fc from 'fast-check';
 import type { NodeRef } from '../../kit/faults/node-faults.ts';
 import { describeFault, type Fault, type FaultKind, faultsArbitrary } from '../../kit/faults/plan.ts';
 
-export interface PlannedSend {
+interface PlannedSend {
   /** The pause before the record, in which the ISR can change and leaders are elected. */
   readonly pauseMs: number;
 }

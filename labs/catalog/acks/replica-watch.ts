@@ -8,7 +8,7 @@ import type { Timer } from '@mqlab/core/ports/clock.ts';
 import type { Recorder } from '../../kit/history/history.ts';
 import type { Target, TargetNode } from '../../kit/targets/target.ts';
 
-export interface ReplicaState {
+interface ReplicaState {
   /** On the target's monotonic clock. */
   readonly atMs: number;
   readonly node: number;

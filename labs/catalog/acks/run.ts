@@ -33,7 +33,7 @@ const SETTLE_MS = 1.3 * SESSION_MS;
 const RECOVERY_MS_MAX = 60_000;
 const ASK_MS = 100;
 
-export interface RunOptions {
+interface RunOptions {
   /** The wait for a response before the next step. */
   readonly answerMs?: number;
   /** The wait between the last record and the heal. */
@@ -42,7 +42,7 @@ export interface RunOptions {
   readonly isWatched?: boolean;
 }
 
-export interface RunReport {
+interface RunReport {
   /** By topic; empty on real processes. */
   readonly watches: ReadonlyMap<string, ReplicaWatch>;
 }

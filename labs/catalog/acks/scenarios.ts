@@ -17,7 +17,7 @@ import { BROKER_SETTINGS, BROKERS, CONTROLLERS } from './cluster.ts';
 import { type AcksPlan, describePlan, type FaultGroup, LONG_MS, type PlanLimits, planArbitrary } from './plan.ts';
 import { GOALS, runAcks } from './run.ts';
 
-export type Parts = Omit<OwnParts<AcksPlan>, 'checks'> & { readonly setup: Setup; readonly limits: PlanLimits };
+type Parts = Omit<OwnParts<AcksPlan>, 'checks'> & { readonly setup: Setup; readonly limits: PlanLimits };
 
 const NO_LOSS: readonly Check[] = [lostWrite];
 const WHOLE: readonly Check[] = [lostWrite, inconsistentOffset, duplicate];
@@ -165,7 +165,7 @@ export const ACKS_1: Parts = {
   targets: ['sim', 'local'],
   clients: ['mqlab', 'platformatic'],
 };
-export const ACKS_1_AHEAD: Parts = {
+const ACKS_1_AHEAD: Parts = {
   id: 'acks-1-ahead',
   title: 'acks=1, and the leader is killed while its followers are paused',
   claims: ['C26'],
@@ -184,7 +184,7 @@ export const MIN_IN_SYNC_1: Parts = {
   exercised: [GOALS.alone],
   witnessTitle: 'acks=all with an ISR of one: a single copy, in one page cache',
 };
-export const ONE_REPLICA: Parts = {
+const ONE_REPLICA: Parts = {
   id: 'one-replica',
   title: 'acks=all, one replica, and its broker loses power',
   claims: ['C27', 'C28'],
@@ -210,7 +210,7 @@ export const POWER: Parts = {
   limits: COMMON_POWER_CUT,
   witnessTitle: 'Three copies in three page caches share one power supply',
 };
-export const POWER_IN_TURN: Parts = {
+const POWER_IN_TURN: Parts = {
   id: 'power-cuts-in-turn',
   title: 'acks=all, min.insync.replicas=2, and two replicas lose power one after the other',
   claims: ['C29'],
@@ -219,7 +219,7 @@ export const POWER_IN_TURN: Parts = {
   witnessTitle: 'The second broker loses power before the first one has replicated the record again',
 };
 
-export const LAST: Parts = {
+const LAST: Parts = {
   id: 'last-standing',
   title: 'acks=all, min.insync.replicas=2, ELR disabled: the followers leave the ISR, and the leader loses power',
   claims: ['C27', 'C29'],
@@ -227,7 +227,7 @@ export const LAST: Parts = {
   limits: lastStanding(['cut-nodes', 'stop-broker']),
   witnessTitle: 'Without ELR: two replicas still have the record, and the one that lost it becomes leader',
 };
-export const LAST_ALL_UNCLEAN: Parts = {
+const LAST_ALL_UNCLEAN: Parts = {
   id: 'last-standing-all-unclean',
   title: 'acks=all, min.insync.replicas=2, ELR enabled: the followers are killed, and the leader loses power',
   claims: ['C29'],
@@ -235,7 +235,7 @@ export const LAST_ALL_UNCLEAN: Parts = {
   limits: lastStanding(['kill-broker']),
   witnessTitle: 'With ELR: after three unclean shutdowns no replica is eligible, and the last leader is elected',
 };
-export const LAST_WITH_ELR: Parts = {
+const LAST_WITH_ELR: Parts = {
   id: 'last-standing-elr',
   title: 'acks=all, min.insync.replicas=2, ELR enabled: the followers leave the ISR, and the leader loses power',
   claims: ['C29'],
@@ -257,7 +257,7 @@ export const SAFE_PARTS: Parts = {
   fixesAlso: ['acks-0', 'all-min-1', 'unclean'],
   runs: { quick: { sim: 60 } },
 };
-export const SAFE_PROCESSES: Parts = {
+const SAFE_PROCESSES: Parts = {
   ...SAFE_PARTS,
   id: 'safe-processes',
   title: 'acks=all with min.insync.replicas=2 on real processes: the leader is killed while its followers are isolated',
@@ -267,7 +267,7 @@ export const SAFE_PROCESSES: Parts = {
   targets: ['local'],
   runs: { quick: { local: 1 } },
 };
-export const SAFE_OUTSIDE: Parts = {
+const SAFE_OUTSIDE: Parts = {
   id: 'safe-outside',
   title: 'acks=all, three replicas, min.insync.replicas=2, no unclean election: killed and paused brokers',
   claims: ['C26', 'C29'],
@@ -278,7 +278,7 @@ export const SAFE_OUTSIDE: Parts = {
   targets: ['external'],
   runs: { quick: { external: 4 } },
 };
-export const SAFE_POWER: Parts = {
+const SAFE_POWER: Parts = {
   id: 'safe-power',
   title: 'acks=all, three replicas, min.insync.replicas=2: one broker loses power while the others run',
   claims: ['C29'],
@@ -288,7 +288,7 @@ export const SAFE_POWER: Parts = {
   fixes: 'one-replica',
   runs: { quick: { sim: 24 } },
 };
-export const MIN_1_KILLS: Parts = {
+const MIN_1_KILLS: Parts = {
   id: 'all-min-1-kills',
   title: 'acks=all, min.insync.replicas=1: killed processes and network partitions, no power loss',
   claims: ['C28'],
@@ -310,7 +310,7 @@ export const FLUSH: Parts = {
   runs: { quick: { sim: 24 } },
 };
 
-export const BEFORE: readonly Parts[] = [
+const BEFORE: readonly Parts[] = [
   ACKS_0,
   ACKS_1,
   ACKS_1_AHEAD,
@@ -322,7 +322,7 @@ export const BEFORE: readonly Parts[] = [
   LAST,
   LAST_ALL_UNCLEAN,
 ];
-export const AFTER: readonly Parts[] = [
+const AFTER: readonly Parts[] = [
   SAFE_PARTS,
   SAFE_PROCESSES,
   SAFE_OUTSIDE,

@@ -2,7 +2,7 @@
 import { type MeasuredClaim, sampledText, verdictIf } from '../../kit/measured-claim.ts';
 import { allOf, atLeast, ratioOf, type Sampled } from '../../kit/noise.ts';
 
-export interface Values {
+interface Values {
   /** Whether each `acks` setting waited for what C25 says. */
   readonly waitsAsSaid?: boolean;
   /** By metric name, such as `rate.three.all`. */

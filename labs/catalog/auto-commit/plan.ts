@@ -10,7 +10,7 @@ import { describeFlights } from '../../kit/application/flights.ts';
 import { smallerPlans } from '../../kit/engine/smaller-plans.ts';
 import { type Fault, type FaultKind, faultsArbitrary, type PlannedRecord } from '../../kit/faults/plan.ts';
 
-export interface WorkRecord extends PlannedRecord {
+interface WorkRecord extends PlannedRecord {
   /** Units of work, one second each in the simulator. */
   readonly units: number;
 }

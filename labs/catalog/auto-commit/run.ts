@@ -18,8 +18,8 @@ import type { CommittingConsumer } from './app/commit-calls.ts';
 import type { Pace, Worker } from './app/worker.ts';
 import type { CommitPlan } from './plan.ts';
 
-export const TOPIC = 'flights';
-export const GROUP = 'departures';
+const TOPIC = 'flights';
+const GROUP = 'departures';
 
 export const GOALS = {
   held: 'ended with records in hand',
@@ -28,7 +28,7 @@ export const GOALS = {
   lostCall: 'a commit call failed',
 } as const;
 
-export interface RunPace extends Pace {
+interface RunPace extends Pace {
   readonly unitMs: number;
   readonly restartMs: number;
   /** Omitted settings keep the client's defaults. */

@@ -7,7 +7,7 @@ import type { Workload } from './parameters.ts';
 export const LAYOUTS = ['unchanged', 'more-consumers', 'round-robin', 'by-key'] as const;
 export type DrainLayout = (typeof LAYOUTS)[number];
 
-export type FanOut = Pick<Workload, 'factor' | 'partitions'>;
+type FanOut = Pick<Workload, 'factor' | 'partitions'>;
 
 /** Whether dispatchers forward the records to a temporary topic. Each source partition has one. */
 export const isForwarded = (layout: DrainLayout): boolean => layout === 'round-robin' || layout === 'by-key';

@@ -9,7 +9,7 @@ import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFault, type Fault, faultsArbitrary } from '../../kit/faults/plan.ts';
 
-export interface BacklogRecord {
+interface BacklogRecord {
   /** An index into the plan's keys. */
   readonly key: number;
   /** The processing time, in units of `WORK_UNIT_MS`. */

@@ -17,8 +17,6 @@ import type { Environment } from './app/environment.ts';
 import { Store } from './app/store.ts';
 import { type BacklogPlan, type Flight, flightsOf } from './plan.ts';
 
-export type { Dispatch };
-
 /** The parts of the application under test. */
 export interface Strategy {
   readonly dispatch: Dispatch;
@@ -26,8 +24,8 @@ export interface Strategy {
   readonly cutBack: (layout: Layout, how: CutBack) => Promise<void>;
 }
 
-export const SOURCE = 'flights';
-export const TEMPORARY = 'flights-drain';
+const SOURCE = 'flights';
+const TEMPORARY = 'flights-drain';
 const LAYOUT: Layout = {
   source: { topic: SOURCE, group: 'billing' },
   temporary: { topic: TEMPORARY, group: 'billing-drain' },
@@ -37,7 +35,7 @@ const SOURCE_PARTITIONS = 1;
 export const TEMPORARY_PARTITIONS = 4;
 export const DISPATCHER = 'd1';
 export const WORKERS: readonly string[] = ['w1', 'w2'];
-export const OLD_CONSUMER = 'c1';
+const OLD_CONSUMER = 'c1';
 
 export const SESSION_MS = { sim: 200, local: 1500, external: 6000 } as const;
 /** Real processes react more slowly, so their work is longer and a plan has the same races. */

@@ -45,8 +45,8 @@ const STILL: PlanLimits = {
   killsMin: 0,
   killsMax: 0,
 };
-export const ORDER_PLANS: PlanLimits = STILL;
-export const KILL_PLANS: PlanLimits = { ...STILL, killed: [DISPATCHER], killsMin: 1, killsMax: 2 };
+const ORDER_PLANS: PlanLimits = STILL;
+const KILL_PLANS: PlanLimits = { ...STILL, killed: [DISPATCHER], killsMin: 1, killsMax: 2 };
 /** More records than keys, so that a key repeats. */
 export const FIX_PLANS: PlanLimits = {
   ...STILL,

@@ -14,7 +14,7 @@ import { atLeast } from '../../kit/noise.ts';
 import type { Conclusion } from '../../kit/verdict.ts';
 
 /** The results that the claims state. */
-export const CLAIMED = {
+const CLAIMED = {
   recordsPerSecond: 1_150,
   bytesPerSecond: 1e6,
   peakBytesPerSecond: 20e6,
@@ -32,7 +32,7 @@ const PARTITIONS_RATIO_MIN = 0.25;
 export const SLOW_CONSUMER_MS = 1;
 const DERIVED = { isMeasured: false, basis: 'derived' } as const;
 
-export interface Judged extends Conclusion {
+interface Judged extends Conclusion {
   /** Whether the verdict is based on a measurement. */
   readonly isMeasured: boolean;
   readonly basis?: Measurement['basis'];

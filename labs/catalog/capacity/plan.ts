@@ -4,9 +4,7 @@ import type { CapacityInputs } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { type Plan, planCapacity as plan } from '@mqlab/bench/capacity/estimate/plan.ts';
 import { RECORDED_FIGURES } from '@mqlab/bench/capacity/measurement/recorded.ts';
 
-export type { Plan, PlanSection } from '@mqlab/bench/capacity/estimate/plan.ts';
-export type { PlanLine } from '@mqlab/bench/capacity/estimate/plan-line.ts';
-export { HEAP_BYTES as KAFKA_HEAP_BYTES } from '@mqlab/bench/capacity/model/constraints.ts';
+export type { Plan } from '@mqlab/bench/capacity/estimate/plan.ts';
 
 export function planCapacity(
   inputs: CapacityInputs,

@@ -8,7 +8,7 @@ import { judgeClaims } from './conclusions.ts';
 import type { Validation } from './validation.ts';
 
 /** A claim is judged only if its values are present. */
-export interface Values {
+interface Values {
   /** The results of a load test. Empty to plan with the recorded costs of Apache Kafka. */
   readonly figures?: Readonly<Figures>;
   /** Default: the workload of the claims. */

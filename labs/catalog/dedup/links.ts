@@ -23,7 +23,7 @@ export interface InHand {
   progress: Progress;
 }
 
-export interface LinkSettings extends StoreLink {
+interface LinkSettings extends StoreLink {
   readonly inHand: InHand;
   /** Returns the record's value for an order id. */
   readonly recordOf: (id: string) => string;
@@ -57,7 +57,7 @@ function statementText(sql: string, id: unknown): string {
   return id === undefined ? verb : `${verb} ${id}`;
 }
 
-export function linkDatabase(session: DatabaseSession, settings: LinkSettings): Stores['database'] {
+function linkDatabase(session: DatabaseSession, settings: LinkSettings): Stores['database'] {
   /** What the open transaction has written. */
   let pending: { effects: StoreEffect[]; id: boolean } | null = null;
   const setOpen = (isOpen: boolean): void => {
@@ -108,7 +108,7 @@ export function linkDatabase(session: DatabaseSession, settings: LinkSettings): 
   return { query, transaction: (body) => inTransaction({ query, begin, commit, rollback }, body) };
 }
 
-export function linkRedis(session: KeyValueSession, settings: LinkSettings): Stores['redis'] {
+function linkRedis(session: KeyValueSession, settings: LinkSettings): Stores['redis'] {
   const command = <Result>(request: Request<Result>, purpose?: Purpose): Promise<Result> =>
     call(settings, { ...request, value: settings.inHand.current?.text, effects: effectsOf(settings, purpose) });
   return {

@@ -21,8 +21,8 @@ import type { DedupPlan } from './plan.ts';
 import { momentOf, noProgress } from './progress.ts';
 import { type Order, readOrder, type Strategy } from './strategies/strategy.ts';
 
-export const TOPIC = 'flights';
-export const GROUP = 'departures';
+const TOPIC = 'flights';
+const GROUP = 'departures';
 
 /** A short session timeout keeps runs short. */
 export const SESSION_MS = { sim: 100, local: 500, external: 6000 } as const;

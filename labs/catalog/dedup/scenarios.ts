@@ -60,7 +60,7 @@ const ONCE_AND_MORE: readonly Check[] = [
   liveness({ drainMsMax: DRAIN_MS_MAX }),
 ];
 
-export interface Way {
+interface Way {
   readonly strategy: Strategy;
   readonly usesId?: boolean;
 }

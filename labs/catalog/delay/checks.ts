@@ -9,7 +9,7 @@ const LATE_MS_MAX = 1_000;
 /** After a crash, the group waits for the session timeout and rebalances. */
 const CRASH_MS = 2 * SESSION_MS;
 
-export interface Timeout {
+interface Timeout {
   readonly value: string;
   /** Indices into the history: the end of the delay, and the first cancellation if there was one. */
   readonly due: number;

@@ -51,7 +51,7 @@ const GUARANTEE_RUNS = { quick: { sim: 200, local: 1 } } as const;
 const CURE_RUNS = { quick: { sim: 400, local: 1 } } as const;
 const EVERYWHERE = { targets: ['sim', 'local'], clients: CLIENT_NAMES } as const;
 
-export const COMMIT_FIRST: Parts = {
+const COMMIT_FIRST: Parts = {
   id: 'commit-first',
   way: 'commit-first',
   title: 'commit, then process, with a crash',
@@ -61,7 +61,7 @@ export const COMMIT_FIRST: Parts = {
   witnessTitle: 'The consumer commits and crashes, so the record is never processed',
   ...EVERYWHERE,
 };
-export const PROCESS_FIRST: Parts = {
+const PROCESS_FIRST: Parts = {
   id: 'process-first',
   way: 'process-first',
   title: 'process, then commit, with a crash',
@@ -91,7 +91,7 @@ export const AT_LEAST_ONCE: Parts = {
   fixes: 'commit-first',
   runs: GUARANTEE_RUNS,
 };
-export const COPY: Parts = {
+const COPY: Parts = {
   id: 'copy',
   way: 'copy',
   title: 'write the result with an idempotent producer, then commit',
@@ -100,7 +100,7 @@ export const COPY: Parts = {
   limits: CRASHES,
   witnessTitle: 'Idempotence does not survive a restart, so the result is written twice',
 };
-export const TRANSACTION_APART: Parts = {
+const TRANSACTION_APART: Parts = {
   id: 'transaction-apart',
   way: 'transaction-apart',
   title: 'a transaction that does not include the offsets',
@@ -120,7 +120,7 @@ export const TRANSACTION: Parts = {
   fixesAlso: ['transaction-apart', 'process-first', 'commit-first'],
   runs: CURE_RUNS,
 };
-export const TRANSACTION_PROCESSES: Parts = {
+const TRANSACTION_PROCESSES: Parts = {
   ...TRANSACTION,
   id: 'transaction-processes',
   title: 'one transaction for result and offset, on real processes',
@@ -130,7 +130,7 @@ export const TRANSACTION_PROCESSES: Parts = {
   targets: ['local'],
   clients: CLIENT_NAMES,
 };
-export const TRANSACTION_MAIL: Parts = {
+const TRANSACTION_MAIL: Parts = {
   id: 'transaction-mail',
   way: 'transaction-mail',
   title: 'an e-mail inside the transaction',
@@ -140,7 +140,7 @@ export const TRANSACTION_MAIL: Parts = {
   witnessTitle: 'The transaction is aborted, but the e-mail was sent',
   targets: ['sim', 'local'],
 };
-export const OFFSET_APART: Parts = {
+const OFFSET_APART: Parts = {
   id: 'offset-apart',
   way: 'offset-apart',
   title: 'result and offset in the database, in two transactions',
@@ -149,7 +149,7 @@ export const OFFSET_APART: Parts = {
   limits: CRASHES,
   witnessTitle: 'The result is in the database, but the offset is not',
 };
-export const OFFSET_OVERWRITTEN: Parts = {
+const OFFSET_OVERWRITTEN: Parts = {
   id: 'offset-overwritten',
   way: 'offset-overwritten',
   title: 'result and offset in one database transaction, and a second consumer',
@@ -158,7 +158,7 @@ export const OFFSET_OVERWRITTEN: Parts = {
   limits: PAUSES,
   witnessTitle: 'Two consumers hold different offsets, and the slower one overwrites the other',
 };
-export const OFFSET_EQUAL: Parts = {
+const OFFSET_EQUAL: Parts = {
   id: 'offset-equal',
   way: 'offset-equal',
   title: 'the stored offset must equal the record’s offset, with a transactional source',
@@ -191,7 +191,7 @@ export const OFFSET_GAPS: Parts = {
   fixesAlso: [],
   runs: { quick: { sim: 100 } },
 };
-export const OFFSET_PROCESSES: Parts = {
+const OFFSET_PROCESSES: Parts = {
   ...OFFSET_IN_DATABASE,
   id: 'offset-in-database-processes',
   title: 'result and checked offset in one database transaction, on real processes',

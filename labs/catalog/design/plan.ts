@@ -3,7 +3,7 @@ import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { type PlannedRecord, recordsArbitrary } from '../../kit/faults/plan.ts';
 
-export const MISHAPS = [
+const MISHAPS = [
   'kill',
   'power-cut',
   'lose-machine',

@@ -6,7 +6,7 @@
 import { type Clock, sleep } from '@mqlab/core/ports/clock.ts';
 import type { Machine } from './queue.ts';
 
-export type Call = Machine['call'];
+type Call = Machine['call'];
 /** Resolves with the new leader. `epoch` increases with each call. */
 export type Elect = (machines: readonly string[], call: Call, epoch: number) => Promise<string>;
 

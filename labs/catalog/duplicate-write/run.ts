@@ -312,7 +312,7 @@ export function shortOf(value: string): string {
 }
 
 /** The producer fields of a batch header. */
-export function headerText({ producerId, epoch, sequence }: StoredBatch): string {
+function headerText({ producerId, epoch, sequence }: StoredBatch): string {
   if (producerId < 0) return 'no id';
   return `id ${producerId}, epoch ${epoch}${sequence < 0 ? '' : `, seq ${sequence}`}`;
 }

@@ -117,7 +117,7 @@ export const RESEND: Parts = {
   witnessTitle: 'A second send gets a new sequence number, so the broker sees two records',
   ...OUTSIDE,
 };
-export const GIVES_UP: Parts = {
+const GIVES_UP: Parts = {
   id: 'resend-after-time-out',
   way: 'gives-up',
   title: 'idempotent: delivery.timeout.ms expires and the application resends',
@@ -126,7 +126,7 @@ export const GIVES_UP: Parts = {
   exercised: [GOALS.unheard],
   witnessTitle: 'The send timed out but the record was stored: a timeout is not a failure',
 };
-export const ELSEWHERE: Parts = {
+const ELSEWHERE: Parts = {
   id: 'retry-elsewhere',
   way: 'elsewhere',
   title: 'idempotent, no key: the client chooses a partition for each attempt',
@@ -137,7 +137,7 @@ export const ELSEWHERE: Parts = {
   targets: ['local'],
   clients: ['kafkajs'],
 };
-export const BLIND: Parts = {
+const BLIND: Parts = {
   id: 'blind-transaction',
   way: 'blind',
   title: 'a transaction per record: the producer is killed before it marks the record as sent',
@@ -145,7 +145,7 @@ export const BLIND: Parts = {
   limits: { ...CRASHES, stepMax: 16 },
   witnessTitle: 'The transaction was committed, but the next instance cannot tell',
 };
-export const READ_BACK_TWO: Parts = {
+const READ_BACK_TWO: Parts = {
   id: 'read-back-two',
   way: 'read-back',
   title: 'read the log back before sending, with a paused instance and a second one',
@@ -164,7 +164,7 @@ export const IDEMPOTENT: Parts = {
   exercised: [GOALS.unheard],
   fixes: 'retry',
 };
-export const IDEMPOTENT_PROCESSES: Parts = {
+const IDEMPOTENT_PROCESSES: Parts = {
   ...IDEMPOTENT,
   id: 'idempotent-processes',
   title: 'idempotent: a response is lost and the client retries, on real processes',
@@ -182,7 +182,7 @@ export const FAILOVER_IDEMPOTENT: Parts = {
   fixes: 'failover',
   runs: { quick: { sim: 20 } },
 };
-export const RESTART_IDEMPOTENT: Parts = {
+const RESTART_IDEMPOTENT: Parts = {
   id: 'broker-restart-idempotent',
   way: 'idempotent',
   title: 'idempotent: the only broker fails after the append and before it responds',
@@ -191,7 +191,7 @@ export const RESTART_IDEMPOTENT: Parts = {
   exercised: [GOALS.unheard],
   runs: { quick: { sim: 40 } },
 };
-export const FAILOVER_PROCESSES: Parts = {
+const FAILOVER_PROCESSES: Parts = {
   ...FAILOVER_IDEMPOTENT,
   id: 'failover-idempotent-processes',
   title: 'idempotent: the leader fails after replication and before it responds, on real processes',
@@ -199,7 +199,7 @@ export const FAILOVER_PROCESSES: Parts = {
   targets: ['local', 'external'],
   runs: { quick: { local: 1, external: 2 } },
 };
-export const CHOSEN: Parts = {
+const CHOSEN: Parts = {
   id: 'partition-named',
   way: 'chosen',
   title: 'idempotent, with an explicit partition',
@@ -230,7 +230,7 @@ export const POSITION: Parts = {
   fixes: 'restart',
   fixesAlso: ['resend', 'resend-after-time-out', 'blind-transaction', 'read-back-two'],
 };
-export const POSITION_PROCESSES: Parts = {
+const POSITION_PROCESSES: Parts = {
   ...POSITION,
   id: 'position-processes',
   title: 'one transaction for the record and the outbox position, on real processes',

@@ -33,7 +33,7 @@ interface Cell {
   readonly p99s: number[];
 }
 
-export interface Price {
+interface Price {
   readonly figures: Record<string, Figure>;
   readonly charts: Record<string, BarChart>;
   readonly price: readonly PriceRow[];

@@ -112,7 +112,7 @@ export const NO_SEEK: Parts = {
   witnessTitle: 'The abort discards the offsets but not the position, so the next commit skips the batch',
   targets: ['sim', 'external'],
 };
-export const OWN_WRITES: Parts = {
+const OWN_WRITES: Parts = {
   id: 'own-writes',
   title: 'the processor reads its own uncommitted results',
   claims: ['C34'],
@@ -133,7 +133,7 @@ export const GROUP_ONLY: Parts = {
   witnessTitle: 'Two live processors with different transactional ids share a partition, and neither is fenced',
   targets: ['sim', 'local'],
 };
-export const RANDOM_ID: Parts = {
+const RANDOM_ID: Parts = {
   id: 'random-id',
   title: 'a new transactional.id at each start',
   claims: ['C34'],
@@ -144,7 +144,7 @@ export const RANDOM_ID: Parts = {
   witnessTitle: 'No producer completes the open transaction, so the last stable offset does not advance',
   targets: ['sim', 'local'],
 };
-export const LATE_TAKE_OVER: Parts = {
+const LATE_TAKE_OVER: Parts = {
   id: 'take-over-at-first-record',
   title: 'one transactional.id per partition, initialized at its first record',
   claims: ['C34'],
@@ -154,7 +154,7 @@ export const LATE_TAKE_OVER: Parts = {
   exercised: [GOALS.open],
   witnessTitle: 'The open transaction blocks the offset fetch, so no record arrives and the id is never initialized',
 };
-export const LATE_END_1: Parts = {
+const LATE_END_1: Parts = {
   id: 'late-commit-v1',
   title: 'a delayed commit, with a client from before KIP-890',
   claims: ['C34'],
@@ -188,7 +188,7 @@ export const TRANSACTION: Parts = {
   exercised: [GOALS.aborted, GOALS.open, GOALS.generation],
   runs: { quick: { sim: 300, local: 1 } },
 };
-export const TRANSACTION_PROCESSES: Parts = {
+const TRANSACTION_PROCESSES: Parts = {
   ...TRANSACTION,
   setup: SOUND,
   id: 'transaction-processes',
@@ -241,7 +241,7 @@ export const LATE_END_2: Parts = {
   fixes: 'late-commit-v1',
   exercised: [GOALS.late, GOALS.fenced],
 };
-export const LATE_END_2_PROCESSES: Parts = {
+const LATE_END_2_PROCESSES: Parts = {
   ...LATE_END_2,
   id: 'late-commit-v2-processes',
   title: 'a delayed commit, with transaction.version 2, on real processes',
@@ -250,7 +250,7 @@ export const LATE_END_2_PROCESSES: Parts = {
   targets: ['local', 'external'],
 };
 /** For an external cluster, where processing can fail but no process is killed. */
-export const ABORTED: Parts = {
+const ABORTED: Parts = {
   ...TRANSACTION,
   id: 'transaction-aborted',
   title: 'one transaction for results and offsets, with processing failures',

@@ -9,7 +9,7 @@ import { describeStrike, type Fault, faultsArbitrary } from '../../kit/faults/pl
 
 export type Retention = 'ms' | 'bytes';
 
-export interface PlannedDeparture {
+interface PlannedDeparture {
   readonly key: number;
   /** The time since the previous departure. */
   readonly gapMs: number;

@@ -21,7 +21,7 @@ import type { RunContext } from '../../kit/lab.ts';
 import { type Application, type Bounds, type Departure, GROUP, type SourceRow, TOPIC } from './app/application.ts';
 import { CHECK_MS, type ExpiryPlan, RETENTION_BYTES, RETENTION_MS, type Retention } from './plan.ts';
 
-export const SESSION_MS = { sim: 100, local: 500, external: 6000 } as const;
+const SESSION_MS = { sim: 100, local: 500, external: 6000 } as const;
 export const BROKER_SETTINGS: Readonly<Record<string, string>> = {
   ...QUICK_GROUPS,
   'log.retention.check.interval.ms': String(CHECK_MS),
@@ -53,7 +53,7 @@ const SLACK_MS = { sim: 0, local: 300, external: 300 } as const;
 
 const AT = { topic: TOPIC, partition: 0 } as const;
 
-export function topicConfigs(retention: Retention): Record<string, string> {
+function topicConfigs(retention: Retention): Record<string, string> {
   const own: Record<string, string> =
     retention === 'ms'
       ? { 'retention.ms': String(RETENTION_MS) }

@@ -74,7 +74,7 @@ export const EARLIEST: Parts = {
   witnessTitle: 'A record was deleted unread, and nothing reported it',
   targets: ['sim', 'local'],
 };
-export const EARLIEST_BYTES: Parts = {
+const EARLIEST_BYTES: Parts = {
   ...EARLIEST,
   id: 'earliest-bytes',
   title: 'auto.offset.reset=earliest, with retention by size',
@@ -82,7 +82,7 @@ export const EARLIEST_BYTES: Parts = {
   witnessTitle: 'Newer records pushed it out unread, because retention by size ignores age',
   targets: ['sim'],
 };
-export const NONE_UNHANDLED: Parts = {
+const NONE_UNHANDLED: Parts = {
   id: 'none-unhandled',
   way: { main: consume, reset: 'none' },
   title: 'auto.offset.reset=none without an error handler',
@@ -91,7 +91,7 @@ export const NONE_UNHANDLED: Parts = {
   limits: BY_TIME,
   witnessTitle: 'The consumer crash-loops: it skips nothing, but never consumes again',
 };
-export const CHECK_FIRST: Parts = {
+const CHECK_FIRST: Parts = {
   id: 'check-first',
   way: { main: checkFirst, reset: 'earliest' },
   title: 'check the log start offset first, then use earliest',
@@ -131,7 +131,7 @@ export const REFILL: Parts = {
   fixesAlso: ['check-first', 'earliest', 'earliest-bytes', 'latest'],
   runs: { quick: { sim: 80 } },
 };
-export const REFILL_PROCESSES: Parts = {
+const REFILL_PROCESSES: Parts = {
   ...REFILL,
   id: 'refill-processes',
   title: 'alert and backfill, on real processes',

@@ -12,7 +12,7 @@ const STARTS: Readonly<Record<string, Began>> = {
 };
 
 /** `rows` come from real processes, and `files` from the simulator. */
-export interface Values {
+interface Values {
   readonly rows?: readonly ResetRow[];
   readonly files?: readonly string[];
 }

@@ -3,7 +3,7 @@ import { type Recording, recordedOn } from '@mqlab/bench/common/measure/recordin
 import type { Shown } from './applications.ts';
 import data from './recorded.json' with { type: 'json' };
 
-export const RECORDING = data as Recording<unknown> as Recording<readonly Shown[]>;
+const RECORDING = data as Recording<unknown> as Recording<readonly Shown[]>;
 
 const entries = Object.values(RECORDING.systems);
 

@@ -2,7 +2,7 @@
 import { type Judgement, type MeasuredClaim, verdictIf } from '../../kit/measured-claim.ts';
 import { FRAMEWORKS, type Shown } from './applications.ts';
 
-export interface Values {
+interface Values {
   readonly shown: readonly Shown[];
   /** Says which results are recorded, and when. Null if every application ran. */
   readonly recorded: string | null;

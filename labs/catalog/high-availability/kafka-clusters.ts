@@ -12,7 +12,7 @@ const SIZE = 3;
 const POLL_MS = 500;
 
 /** The nodes, by id. */
-export interface Nodes {
+interface Nodes {
   kill(id: number): Promise<void>;
   start(id: number): Promise<void>;
 }

@@ -13,7 +13,7 @@ import { type Cluster, loseANode, type Outage } from './outage.ts';
 import { openRabbitmq, type QueueKind } from './rabbitmq-cluster.ts';
 import type { System } from './systems.ts';
 
-export interface Measured {
+interface Measured {
   readonly version: string;
   readonly outage: Outage;
 }

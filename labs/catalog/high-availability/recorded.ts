@@ -4,7 +4,7 @@ import type { Outage } from './outage.ts';
 import data from './recorded.json' with { type: 'json' };
 import { SYSTEMS, type System } from './systems.ts';
 
-export const RECORDING: Recording<Outage> = data;
+const RECORDING: Recording<Outage> = data;
 export const RECORDED_ON: string = recordedOn(...Object.values(RECORDING.systems));
 
 interface Recorded {

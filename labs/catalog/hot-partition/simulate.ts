@@ -11,10 +11,10 @@ import { inSimulator } from '../../kit/application/in-simulator.ts';
 import type { SimulateContext } from '../../kit/lab.ts';
 import { byMerchant, compound, type KeyOf, type OrderEvent, salted } from './app/keys.ts';
 
-export const PARTITION_COUNTS = [6, 12, 24, 48, 96] as const;
+const PARTITION_COUNTS = [6, 12, 24, 48, 96] as const;
 /** The number of partitions at which the kinds of key are compared. */
 export const COMPARED_AT = 48;
-export const KEYS = { plain: byMerchant, salted, compound } as const;
+const KEYS = { plain: byMerchant, salted, compound } as const;
 export type KeyName = keyof typeof KEYS;
 const TOPIC = 'orders';
 
@@ -120,7 +120,7 @@ function fieldsOf(json: string): Fields {
  * Chooses the second part of the compound key: the field with the most distinct values, preferring text, among those
  * whose values repeat. A unique field has no order to keep.
  */
-export function secondField(input: readonly InputRecord[], rows: readonly Fields[]): string | null {
+function secondField(input: readonly InputRecord[], rows: readonly Fields[]): string | null {
   const candidates = Object.entries(rows[0] ?? {}).flatMap(([name, first]) => {
     if (typeof first !== 'string' && typeof first !== 'number') return [];
     if (rows.every((row, at) => `${row[name]}` === input[at]!.key)) return [];

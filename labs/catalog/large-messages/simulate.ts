@@ -18,7 +18,7 @@ export const INVOICE_BYTES = 2 * 1024 * 1024;
 const RAISED_BYTES = 2 * INVOICE_BYTES;
 const REPLICAS = 3;
 
-export type Result = 'delivered' | 'rejected by the producer' | 'rejected by the broker' | 'not replicated' | 'lost';
+type Result = 'delivered' | 'rejected by the producer' | 'rejected by the broker' | 'not replicated' | 'lost';
 
 interface Attempt {
   /** Default: `inline`. */

@@ -25,8 +25,6 @@ import { throughputCharts, throughputTable } from './throughput-charts.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
 import { workloadFigures } from './workload-figures.ts';
 
-export { orderingCosts } from './costs.ts';
-
 const ROUNDS_MAX = { quick: 3, full: 11 } as const;
 const CELLS_SHARE = 0.55;
 const ONLY_SIMULATED = 'Throughput on real threads was skipped, because the run uses only the simulator.';

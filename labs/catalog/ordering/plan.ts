@@ -12,7 +12,7 @@ import { smallerPlans } from '../../kit/engine/smaller-plans.ts';
 import { type Fault, type FaultKind, faultsArbitrary } from '../../kit/faults/plan.ts';
 import { laneByHash } from './app/keyed-queues.ts';
 
-export interface WorkRecord {
+interface WorkRecord {
   /** An index into the plan's keys. */
   readonly key: number;
   /** The processing time, in units. */
@@ -115,7 +115,7 @@ function withHole(plan: OrderingPlan, space?: SearchSpace): OrderingPlan {
  * Yields all smaller plans with one or two records and one of the plan's fault kinds. Shrinking tries them last,
  * because a shorter counterexample may need a slower record.
  */
-export function* smallPlans(plan: OrderingPlan): Generator<OrderingPlan> {
+function* smallPlans(plan: OrderingPlan): Generator<OrderingPlan> {
   const kinds = [...new Map(plan.faults.map((fault) => [fault.kind, fault])).values()];
   for (let count = 1; count <= 2 && count < plan.records.length + Math.max(0, plan.faults.length - 1); count++) {
     const choices =
@@ -181,7 +181,7 @@ function chooseKeys(candidates: readonly string[]): string[] {
   ].slice(0, KEYS_MAX);
 }
 
-export interface Outgoing {
+interface Outgoing {
   readonly key: string;
   readonly value: string;
 }

@@ -93,7 +93,7 @@ export const keyedQueuesProcesses: Parts = {
   runs: PROCESS_RUNS,
 };
 
-export const commitPolled: Parts = {
+const commitPolled: Parts = {
   id: 'commit-polled',
   title: 'per-key queues, committing the highest polled offset',
   claims: ['C75'],
@@ -132,7 +132,7 @@ export const commitWatermark: Parts = {
 };
 
 /** The same on real processes, killed when a record is finished and a lower one is not. */
-export const commitWatermarkProcesses: Parts = {
+const commitWatermarkProcesses: Parts = {
   ...commitWatermark,
   fixes: undefined,
   id: 'commit-watermark-processes',
@@ -142,7 +142,7 @@ export const commitWatermarkProcesses: Parts = {
   runs: PROCESS_RUNS,
 };
 
-export const plainEffects: Parts = {
+const plainEffects: Parts = {
   id: 'plain-effects',
   title: 'redeliveries after a crash, with a store that accepts every write',
   claims: ['C75'],

@@ -35,7 +35,7 @@ export const REAL_PACE: Pace = {
 };
 
 export const GROUP = 'flight-board';
-export const TOPIC = 'flights';
+const TOPIC = 'flights';
 
 export function namesOf({ topic }: OrderingPlan): Pick<ReaderSettings, 'topic' | 'group'> {
   return topic === undefined ? { topic: TOPIC, group: GROUP } : { topic, group: `${topic}-workers` };

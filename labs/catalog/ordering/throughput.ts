@@ -16,8 +16,8 @@ export type WorkKind = 'compute' | 'wait';
 export type KeySpread = 'even' | 'input' | 'hot';
 
 export const LANES = [1, 2, 4, 8] as const;
-export const LANES_MAX = 8;
-export const QUEUE_RECORDS_MAX = 64;
+const LANES_MAX = 8;
+const QUEUE_RECORDS_MAX = 64;
 const EVEN_KEYS = 64;
 
 export interface Cell {
@@ -36,7 +36,7 @@ export interface Measured {
   readonly perSecond: number[];
 }
 
-export interface Threads {
+interface Threads {
   readonly compute: ThreadWorkers;
   readonly wait: ThreadWorkers;
   close(): Promise<void>;

@@ -7,7 +7,7 @@ import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFlights } from '../../kit/application/flights.ts';
 
-export interface GrowthRecord {
+interface GrowthRecord {
   /** An index into the plan's keys. */
   readonly key: number;
   /** The processing time, in units. */

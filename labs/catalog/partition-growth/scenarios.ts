@@ -34,12 +34,12 @@ import { EARLY, METADATA_AGE_MS, runNewcomers } from './run-newcomers.ts';
 
 const LIVE = liveness({ drainMsMax: DRAIN_MS_MAX });
 const COUNTS = effectCount();
-export type GrowthParts = OwnParts<GrowthPlan> & { readonly way: GrowthWay };
-export type HashParts = OwnParts<HashPlan> & {
+type GrowthParts = OwnParts<GrowthPlan> & { readonly way: GrowthWay };
+type HashParts = OwnParts<HashPlan> & {
   readonly writers: readonly [Writer, Writer];
   readonly plan?: Scenario<HashPlan>['plan'];
 };
-export type NewcomerParts = OwnParts<NewcomerPlan> & { readonly reset: 'latest' | 'earliest' };
+type NewcomerParts = OwnParts<NewcomerPlan> & { readonly reset: 'latest' | 'earliest' };
 
 function scenarioOf<Plan>(
   parts: OwnParts<Plan>,
@@ -121,14 +121,14 @@ export const OTHER_HASH: HashParts = {
   targets: ['sim'],
   witnessTitle: 'The same key and partition count, but a different hash function',
 };
-export const UNSIGNED_HASH: HashParts = {
+const UNSIGNED_HASH: HashParts = {
   ...OTHER_HASH,
   id: 'unsigned-hash',
   title: 'both use murmur2, but only one clears the sign bit',
   writers: [{ hash: javaHash }, { hash: unsignedHash }],
   witnessTitle: 'The same key and hash, but a different treatment of the sign bit',
 };
-export const TWO_CLIENTS: HashParts = {
+const TWO_CLIENTS: HashParts = {
   id: 'two-clients',
   title: 'kafkajs and @platformatic/kafka write to one topic with their defaults',
   claims: ['C13'],
@@ -151,7 +151,7 @@ export const NAMED: HashParts = {
   targets: ['sim'],
   runs: { quick: { sim: 40 } },
 };
-export const NAMED_CLIENTS: HashParts = {
+const NAMED_CLIENTS: HashParts = {
   ...NAMED,
   id: 'named-partition-clients',
   title: 'kafkajs and @platformatic/kafka set the partition with the same function',
@@ -165,7 +165,7 @@ export const NAMED_CLIENTS: HashParts = {
   targets: ['local', 'external'],
   clients: [DISAGREEING[0]],
 };
-export const LATEST: NewcomerParts = {
+const LATEST: NewcomerParts = {
   id: 'latest',
   title: 'a new partition with auto.offset.reset=latest (the default)',
   claims: ['C63'],

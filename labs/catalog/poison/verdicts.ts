@@ -3,7 +3,7 @@
 import { type MeasuredClaim, verdictIf } from '../../kit/measured-claim.ts';
 import type { Look } from './monitor.ts';
 
-export interface Values {
+interface Values {
   readonly stalled: Pick<Look, 'brokersUp' | 'replicasBehind' | 'members' | 'state' | 'trend' | 'warnings' | 'lag'>;
   /** At the end of the run. */
   readonly lastLag: number;

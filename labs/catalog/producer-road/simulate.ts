@@ -20,17 +20,17 @@ const SHOP = 'shop';
 const API_KEY_AT = 4;
 const PRODUCE = 0;
 
-export interface Stage {
+interface Stage {
   readonly stage: string;
   readonly ms: number;
 }
 
-export interface Lingered {
+interface Lingered {
   readonly lingerMs: number;
   readonly requests: number;
 }
 
-export interface Sought {
+interface Sought {
   readonly to: string;
   readonly offset: number;
   readonly value: string;
@@ -52,12 +52,12 @@ export interface Simulated {
   readonly buffer: { readonly bytes: number; readonly through: number };
 }
 
-export const LINGER_MS = [0, 5, 50] as const;
+const LINGER_MS = [0, 5, 50] as const;
 export const RECORDS = 500;
 
 /** A custom partitioner: express parcels go to the first partition, and all others to the second. */
 // #excerpt partitioner
-export const expressFirst: Partitioner = ({ value }) => (value?.toString().includes('express') ? 0 : 1);
+const expressFirst: Partitioner = ({ value }) => (value?.toString().includes('express') ? 0 : 1);
 // #end
 
 export async function simulateRoad({ seed }: SimulateContext): Promise<Simulated> {

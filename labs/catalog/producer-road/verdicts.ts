@@ -3,7 +3,7 @@ import { type MeasuredClaim, sampledText, verdictIf } from '../../kit/measured-c
 import { atLeast, atMost, ratioOf, type Sampled } from '../../kit/noise.ts';
 import type { Simulated } from './simulate.ts';
 
-export interface Values {
+interface Values {
   readonly simulated?: Simulated;
   /** By metric name, such as `rate.sync`. */
   readonly rates?: Readonly<Record<string, Sampled>>;

@@ -12,7 +12,7 @@ import { type Fault, type FaultKind, faultsArbitrary, type PlannedRecord } from 
 export const ASSIGNORS = ['range', 'roundrobin', 'sticky', 'cooperative-sticky'] as const;
 export type AssignorName = (typeof ASSIGNORS)[number];
 
-export interface WorkRecord extends PlannedRecord {
+interface WorkRecord extends PlannedRecord {
   readonly partition: number;
   /** Units of work: 100 ms each in the simulator. */
   readonly units: number;

@@ -17,8 +17,8 @@ import type { RunContext } from '../../kit/lab.ts';
 import type { Application, Worker } from './app/team.ts';
 import { PARTITIONS, type RebalancePlan } from './plan.ts';
 
-export const TOPIC = 'flights';
-export const GROUP = 'departures';
+const TOPIC = 'flights';
+const GROUP = 'departures';
 
 export const GOALS = {
   moved: 'a partition moved while its records were in hand',
@@ -53,7 +53,7 @@ export const PACES: Readonly<Record<RunContext['target']['kind'], Pace>> = {
 export const DRAIN_MS_MAX = 60_000;
 const LOOK_MS = 20;
 
-export type MakeApplication = (consumer: () => ConsumerDriver, worker: Worker) => Application;
+type MakeApplication = (consumer: () => ConsumerDriver, worker: Worker) => Application;
 
 export interface RunSettings {
   readonly application: MakeApplication;

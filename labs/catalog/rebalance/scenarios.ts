@@ -33,7 +33,7 @@ export const SETTINGS = {
   'slow-loop': { application: slowLoop },
   'commit-on-revoke': { application: commitOnRevoke },
 } as const satisfies Readonly<Record<string, RunSettings>>;
-export type SettingsName = keyof typeof SETTINGS;
+type SettingsName = keyof typeof SETTINGS;
 
 type Parts = OwnParts<RebalancePlan> & {
   readonly variant: Variant;

@@ -3,7 +3,7 @@ import { type MeasuredClaim, verdictIf } from '../../kit/measured-claim.ts';
 import type { Change } from './figures/ownership.ts';
 
 /** By assignor. The names of the broker-side assignors (KIP-848) start with `served-`. */
-export type Values = Readonly<Record<string, Pick<Change, 'moved' | 'needed' | 'interrupted'>>>;
+type Values = Readonly<Record<string, Pick<Change, 'moved' | 'needed' | 'interrupted'>>>;
 
 export const MEASURED_CLAIMS: readonly MeasuredClaim<Values>[] = [
   {

@@ -15,7 +15,7 @@ export const OTHER_LEADER = 'another leader was elected';
 /** Scales the simulator's durations, because real processes send more slowly. */
 const SLOWER = { sim: 1, local: 4, external: 4 } as const;
 
-export interface LinkFaultSettings {
+interface LinkFaultSettings {
   readonly target: Target;
   readonly recorder: Recorder;
   /** The producer's process. */

@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { describeFlights } from '../../kit/application/flights.ts';
 import { type PlannedRecord, recordsArbitrary } from '../../kit/faults/plan.ts';
 
-export const LINK_FAULTS = ['break-link', 'drop-response', 'lose-answers', 'kill-broker', 'kill-leader'] as const;
+const LINK_FAULTS = ['break-link', 'drop-response', 'lose-answers', 'kill-broker', 'kill-leader'] as const;
 export type LinkFaultKind = (typeof LINK_FAULTS)[number];
 
 export interface LinkFault {

@@ -87,7 +87,7 @@ export const FIVE_IN_FLIGHT: Parts = {
   exercised: [],
   witnessTitle: 'Both requests were in flight and both were retried, the second one first',
 };
-export const TODAYS_DEFAULTS: Parts = {
+const TODAYS_DEFAULTS: Parts = {
   id: 'todays-defaults',
   title: 'sends that are not awaited, with the client’s current defaults',
   claims: ['C36'],
@@ -98,7 +98,7 @@ export const TODAYS_DEFAULTS: Parts = {
   witnessTitle: 'The first response was lost, and later records overtook it during the retry backoff',
   ...ELSEWHERE,
 };
-export const ONE_ELSEWHERE: Parts = {
+const ONE_ELSEWHERE: Parts = {
   ...TODAYS_DEFAULTS,
   id: 'one-in-flight-kafkajs',
   title: 'kafkajs with maxInFlightRequests: 1',
@@ -145,14 +145,14 @@ export const IDEMPOTENT: Parts = {
   fixes: 'five-in-flight',
   targets: ['sim'],
 };
-export const IDEMPOTENT_PROCESSES: Parts = {
+const IDEMPOTENT_PROCESSES: Parts = {
   ...IDEMPOTENT,
   id: 'idempotent-processes',
   title: 'idempotence, five in flight, on real processes',
   targets: ['local'],
   exercised: [FAULT_IN_FLIGHT],
 };
-export const IDEMPOTENT_ELSEWHERE: Parts = {
+const IDEMPOTENT_ELSEWHERE: Parts = {
   id: 'idempotent-elsewhere',
   title: 'idempotence enabled in clients where it is off by default, with sends that are not awaited',
   claims: ['C35'],
@@ -163,7 +163,7 @@ export const IDEMPOTENT_ELSEWHERE: Parts = {
   witnessTitle: 'The broker’s guarantee depends on how the client assigns sequence numbers',
   ...ELSEWHERE,
 };
-export const FIVE_AND_LEADER: Parts = {
+const FIVE_AND_LEADER: Parts = {
   id: 'five-in-flight-leader',
   title: 'no idempotence, five in flight, and the leader of three brokers is killed',
   claims: ['C36'],
@@ -175,7 +175,7 @@ export const FIVE_AND_LEADER: Parts = {
   targets: ['sim', 'external'],
   runs: { quick: { sim: 60, external: 6 } },
 };
-export const IDEMPOTENT_LEADER: Parts = {
+const IDEMPOTENT_LEADER: Parts = {
   id: 'idempotent-leader',
   title: 'idempotence, five in flight, and the leader of three brokers is killed',
   claims: ['C35', 'C36'],

@@ -37,7 +37,7 @@ const SETUPS = {
 
 export type SetupName = keyof typeof SETUPS;
 /** Whether each can read the payment. `marketing` has an account, and `stranger` has none. */
-export type Readers = Readonly<Record<'network' | 'stranger' | 'marketing' | 'billing', boolean>>;
+type Readers = Readonly<Record<'network' | 'stranger' | 'marketing' | 'billing', boolean>>;
 export type Access = Readonly<Record<SetupName, Readers>>;
 
 const HOST = '127.0.0.1';

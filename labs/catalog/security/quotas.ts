@@ -31,7 +31,7 @@ const SETUPS = {
   clientId: { quotaOn: 'client-id', leaders: 1 },
 } satisfies Record<string, Setup>;
 
-export interface Traffic {
+interface Traffic {
   readonly bytesPerSecond: number;
   readonly failed: number;
 }

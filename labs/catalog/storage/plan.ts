@@ -2,7 +2,7 @@
 import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 
-export interface PlannedWrite {
+interface PlannedWrite {
   readonly key: number;
   /** A tombstone. */
   readonly isDelete: boolean;

@@ -15,7 +15,7 @@ import { type Change, changesOf, tableOf } from './app/readers.ts';
 import { DELETED } from './checks.ts';
 import type { StoragePlan } from './plan.ts';
 
-export const TOPIC = 'airports';
+const TOPIC = 'airports';
 const AT = { topic: TOPIC, partition: 0 } as const;
 const ID = 'id';
 const READ_MS_MAX = 10_000;

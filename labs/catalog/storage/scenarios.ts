@@ -13,7 +13,7 @@ import { runStorage } from './run.ts';
 export const RETENTION_MS = 500;
 const CHECK_MS = 50;
 const SEGMENT_MS = 100;
-export const BROKER_SETTINGS: Readonly<Record<string, string>> = {
+const BROKER_SETTINGS: Readonly<Record<string, string>> = {
   'log.retention.check.interval.ms': String(CHECK_MS),
   'log.cleaner.backoff.ms': '50',
 };
@@ -58,7 +58,7 @@ export function scenarioOf({ limits, configs, ...parts }: Parts, variant: Varian
   });
 }
 
-export const AS_LOG: Parts = {
+const AS_LOG: Parts = {
   id: 'as-log',
   title: 'a compacted topic read as a change log',
   claims: ['C54'],

@@ -12,7 +12,7 @@ export interface Segment {
   readonly firstOffset: number | null;
 }
 
-export interface Values {
+interface Values {
   /** By metric name, such as `index.step`. A metric that the platform cannot measure is absent. */
   readonly figures: Readonly<Record<string, Sampled>>;
   readonly segments: readonly Segment[];

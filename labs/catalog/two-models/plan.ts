@@ -3,7 +3,7 @@ import type { PlanOperation } from '@mqlab/reports/run-data.ts';
 import fc from 'fast-check';
 import { describeFault, type Fault, type FaultLimits, faultsArbitrary } from '../../kit/faults/plan.ts';
 
-export interface PlannedMessage {
+interface PlannedMessage {
   readonly key: number;
   /** In time units. A key's first message may take longer than its next. */
   readonly work: number;

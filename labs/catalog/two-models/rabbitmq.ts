@@ -10,7 +10,7 @@ import { startRabbitmq } from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { MESSAGES } from './simulate.ts';
 
-export const RABBIT_WAYS = ['queue', 'fanout', 'stream'] as const;
+const RABBIT_WAYS = ['queue', 'fanout', 'stream'] as const;
 export type RabbitWay = (typeof RABBIT_WAYS)[number];
 
 export interface RabbitShown {

@@ -10,7 +10,7 @@ export interface RabbitRun {
   readonly shown: Readonly<Record<RabbitWay, RabbitShown>>;
 }
 
-export const RECORDING: Recording<RabbitRun['shown']> = data;
+const RECORDING: Recording<RabbitRun['shown']> = data;
 
 const entry = entryOf(RECORDING, 'rabbitmq');
 

@@ -21,7 +21,7 @@ import type { AppProcess } from '../../kit/targets/target.ts';
 import { readAsGroup, type SharedQueue, takeFromQueue, type Work } from './app/services.ts';
 import type { ModelsPlan } from './plan.ts';
 
-export interface Member {
+interface Member {
   /** For example `billing-1`, the first instance of `billing`. */
   readonly name: string;
   readonly group: string;
@@ -102,7 +102,7 @@ export async function runModels(plan: ModelsPlan, context: RunContext, way: Way)
 }
 
 /** A share group starts at the log end by default. Only a group config changes that, not a consumer setting. */
-export async function readFromTheBeginning({ ports, bootstrap }: AppProcess, group: string): Promise<void> {
+async function readFromTheBeginning({ ports, bootstrap }: AppProcess, group: string): Promise<void> {
   const admin = new Admin(ports, { 'bootstrap.servers': bootstrap });
   const changes = [{ name: 'share.auto.offset.reset', operation: 'set' as const, value: 'earliest' }];
   await admin.incrementalAlterConfigs([{ type: 'group', name: group, changes }]);

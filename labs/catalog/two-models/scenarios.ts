@@ -11,7 +11,7 @@ import { BROKER, runModels, type Way } from './run.ts';
 
 const BILLING = ['billing-1', 'billing-2'] as const;
 
-export const WAYS = {
+const WAYS = {
   /** A copied configuration: two services, one group.id. */
   'one-group-for-two': {
     // #excerpt one-group

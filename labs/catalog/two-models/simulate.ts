@@ -34,14 +34,14 @@ export const SHOWN = {
 } as const satisfies Readonly<Record<string, Way>>;
 export type ShownName = keyof typeof SHOWN;
 
-export interface Taken {
+interface Taken {
   readonly member: string;
   /** Its number in send order, from 1. */
   readonly message: number;
   readonly atMs: number;
 }
 
-export interface Position {
+interface Position {
   readonly group: string;
   readonly partition: number;
   readonly offset: number;

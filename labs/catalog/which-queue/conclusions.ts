@@ -21,7 +21,7 @@ import {
 import { RECORDED, RECORDED_RUN } from './recorded.ts';
 import { TOPICS_CLAIMS } from './topics-claim.ts';
 
-export interface Judged extends Conclusion {
+interface Judged extends Conclusion {
   /** At least one part was measured in this run. */
   readonly isMeasured: boolean;
   /** The number of windows, open-loop runs or kills, over all systems. */

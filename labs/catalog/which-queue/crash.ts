@@ -13,7 +13,7 @@ const QUIET_MS = 1_500;
 const READ_MS_MAX = 20_000;
 const SEND_MS_MAX = 20_000;
 
-export interface CrashOptions {
+interface CrashOptions {
   readonly peer: Peer;
   readonly dataDir: string;
   /** The number to acknowledge before the kill. */

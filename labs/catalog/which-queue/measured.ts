@@ -23,7 +23,7 @@ export interface TopicsMeasured {
   readonly failed: { readonly records: number; readonly why: string } | null;
 }
 
-export type LatencyMeasured = Pick<LatencySummary, 'count' | 'p50Ms' | 'p99Ms'> & Partial<LatencySummary>;
+type LatencyMeasured = Pick<LatencySummary, 'count' | 'p50Ms' | 'p99Ms'> & Partial<LatencySummary>;
 
 export interface SystemMeasured {
   /** As in `bench/internal/peers`. */
@@ -46,7 +46,7 @@ export interface SystemMeasured {
   readonly problems: readonly string[];
 }
 
-export interface AbsentSystem {
+interface AbsentSystem {
   readonly name: string;
   readonly title: string;
   readonly why: string;

@@ -3,14 +3,14 @@ import { dayOf, machineOf, type Recording } from '@mqlab/bench/common/measure/re
 import type { SystemMeasured } from './measured.ts';
 import data from './recorded.json' with { type: 'json' };
 
-export interface RecordedRun {
+interface RecordedRun {
   /** The day, in ISO 8601. */
   readonly on: string;
   readonly machine: string;
   readonly command: string;
 }
 
-export interface RecordedSystem extends SystemMeasured {
+interface RecordedSystem extends SystemMeasured {
   /** Where a message is when it is acknowledged. */
   readonly confirmed: string;
 }

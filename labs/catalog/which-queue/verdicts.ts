@@ -4,7 +4,7 @@ import type { Judgement, MeasuredClaim } from '../../kit/measured-claim.ts';
 import { judgeClaims } from './conclusions.ts';
 import type { SystemMeasured, WhichQueueMeasured } from './measured.ts';
 
-export interface Values extends WhichQueueMeasured {
+interface Values extends WhichQueueMeasured {
   /** Results for the systems that did not run. Default: `recorded.json`. */
   readonly recorded?: readonly SystemMeasured[];
 }

@@ -19,7 +19,7 @@ const SAMPLE_MS = 100;
 const VALUE = 'x'.repeat(1024);
 const TOPIC = 'orders';
 
-export interface Pressure {
+interface Pressure {
   /** The longest time that a send waited for buffer memory. */
   readonly blockedMs: number;
   readonly failed: number;

@@ -10,7 +10,7 @@ import { DUAL_WRITE_SCENARIOS } from './dual-write/scenarios.ts';
 import { describePlan, type PlanLimits, planArbitrary, type ShopPlan } from './plan.ts';
 import { NEWCOMER, runShop, type Way } from './run.ts';
 
-export const WAYS = {
+const WAYS = {
   calls: { takeOrder: calls },
   queue: { takeOrder: queue, service: alone },
   outbox: { takeOrder: outbox, hasRelay: true, service: alone },

@@ -18,7 +18,7 @@ import { type BackPressure, simulateBackPressure } from './back-pressure.ts';
 import { type ServiceName, WORK_MS } from './run.ts';
 import { SCENARIOS } from './scenarios.ts';
 
-export interface Span {
+interface Span {
   readonly who: string;
   readonly from: number;
   readonly until: number;

@@ -16,8 +16,6 @@ import { instrument } from './instrument.ts';
 import { type Group, Member } from './member.ts';
 import { appliesAt, type PlannedFault, type Point } from './plans.ts';
 
-export type { FaultPoints, HandledRecord };
-
 export interface LogEntry {
   readonly record: HandledRecord;
   readonly id: string;
@@ -25,7 +23,7 @@ export interface LogEntry {
   readonly label: string;
 }
 
-export interface DeliveryOptions {
+interface DeliveryOptions {
   readonly entries: readonly LogEntry[];
   readonly createHandler: (faultPoints: FaultPoints) => Handler | PromiseLike<Handler>;
   readonly commit: 'after' | 'before';

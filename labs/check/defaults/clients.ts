@@ -4,7 +4,7 @@ import type { Language } from '../harness/programs.ts';
 
 export type Role = 'consumer' | 'producer';
 
-export interface Usage {
+interface Usage {
   /** The calls that the program uses, in Markdown. */
   readonly code: string;
   /** The change that SAFE=1 applies, in Markdown. */

@@ -8,7 +8,7 @@ import { SHRUNK_PLANS, type ShrunkPlan, type ShrunkPlans } from '../../kit/engin
 const FILE = new URL('../../kit/engine/shrunk-plans.json', import.meta.url);
 
 /** The entries of the labs that were searched in `runs` are replaced. Other labs keep theirs. */
-export function shrunkPlansOf(runs: readonly LabRunData[], before: ShrunkPlans): ShrunkPlans {
+function shrunkPlansOf(runs: readonly LabRunData[], before: ShrunkPlans): ShrunkPlans {
   const found = runs
     .flatMap(({ verdicts }) => verdicts)
     .filter(

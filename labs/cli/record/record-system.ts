@@ -4,7 +4,7 @@ import { thisMachine } from '@mqlab/bench/common/measure/machine.ts';
 import { type LabRecorder, RECORDING_SCHEMA, type Recording } from '@mqlab/bench/common/measure/recording.ts';
 import { clientVersion } from '../../kit/drivers/versions.ts';
 
-export interface RecordOptions {
+interface RecordOptions {
   readonly lab: string;
   readonly system: string;
   readonly file: URL | string;

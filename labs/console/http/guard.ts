@@ -9,14 +9,14 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { isLoopbackName } from '@mqlab/core/ports/loopback.ts';
 import { crossSiteReason, firstValue } from '@mqlab/core/security/http-guard.ts';
 
-export interface GuardedRequest {
+interface GuardedRequest {
   readonly method: string;
   readonly url: URL;
   readonly headers: IncomingHttpHeaders;
 }
 
 /** `enter` means that the URL had the token. The browser gets a cookie and is redirected to a URL without the token. */
-export type Admission =
+type Admission =
   | { readonly kind: 'in' }
   | { readonly kind: 'enter'; readonly cookie: string }
   | { readonly kind: 'refused'; readonly status: number; readonly text: string };

@@ -21,7 +21,7 @@ export interface HttpResponse {
 /** Returns undefined for an unknown path. */
 export type Route = (url: URL, method: string, body: unknown) => Promise<HttpResponse> | HttpResponse | undefined;
 
-export interface ServerOptions {
+interface ServerOptions {
   readonly host: string;
   readonly port: number;
   readonly token: string | null;

@@ -12,7 +12,7 @@ export type PageProps<Data> = { name: string; data?: Data };
 
 export const OverviewContext = createContext<OverviewView | undefined>(undefined);
 
-export type View = 'topic' | 'group' | 'messages';
+type View = 'topic' | 'group' | 'messages';
 
 export const addressOf = (view: View, name: string): string => `#${view}=${encodeURIComponent(name)}`;
 
@@ -36,7 +36,7 @@ export const TREND_TONES: Readonly<Record<Trend, string>> = {
 };
 const STATE_TONES = { good: 'good', unknown: 'half', behind: 'half', 'under-min-isr': 'bad', 'no-leader': 'bad' };
 
-export interface Outlook {
+interface Outlook {
   readonly trend: Trend;
   readonly drainSeconds?: number | null;
   readonly growth?: number | null;

@@ -116,7 +116,7 @@ function replicasText({ replicas }: PartitionRow): string {
 }
 
 /** Builds the input of `ClusterView`. A follower's log is inferred from the leader's log and the follower's lag. */
-export function snapshotOf(
+function snapshotOf(
   topic: TopicView,
   brokers: OverviewView['brokers'],
   records: RecordPage['records'],

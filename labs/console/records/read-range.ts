@@ -22,7 +22,7 @@ export interface Reading {
   readonly isolation: 'read_committed' | 'read_uncommitted';
 }
 
-export interface Budget {
+interface Budget {
   /** The deadline on the `performance.now()` clock. */
   readonly untilMs: number;
 }

@@ -26,7 +26,7 @@ function receive(connection: Connection, onLine: (text: string) => void, onClose
   });
 }
 
-export interface Callee {
+interface Callee {
   readonly host: string;
   /** The timeout for connecting, and again for the response. */
   readonly answerMsMax: number;

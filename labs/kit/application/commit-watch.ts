@@ -13,11 +13,11 @@ import { sleep } from '@mqlab/core/ports/clock.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import type { CommitOffset } from '../drivers/driver.ts';
 
-export const OFFSETS_TOPIC = '__consumer_offsets';
+const OFFSETS_TOPIC = '__consumer_offsets';
 const POLL_MS = 500;
 const AGAIN_MS = 20;
 
-export interface StoredCommit extends CommitOffset {
+interface StoredCommit extends CommitOffset {
   readonly group: string;
   /** On the broker's wall clock. */
   readonly storedAtMs: number;

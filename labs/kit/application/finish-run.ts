@@ -7,7 +7,7 @@ import type { ClientDriver, ClientName, ConsumerDriver } from '../drivers/driver
 import { partitionName, type Recorder, type SeenRecord } from '../history/history.ts';
 import type { Target } from '../targets/target.ts';
 
-export interface FinishOptions {
+interface FinishOptions {
   readonly client: ClientName;
   readonly committedOnly?: boolean;
   /**

@@ -27,7 +27,7 @@ export interface PollLink {
   readonly onPolled?: (records: readonly SeenRecord[]) => void;
 }
 
-export interface ConsumerLink extends PollLink {
+interface ConsumerLink extends PollLink {
   /** Null if it is not in a group. */
   readonly group: string | null;
 }
@@ -63,7 +63,7 @@ export function linkConsumer(consumer: ConsumerDriver, life: Life, link: Consume
   });
 }
 
-export function linkProducer(producer: ProducerDriver, life: Life, recorder: Recorder): ProducerDriver {
+function linkProducer(producer: ProducerDriver, life: Life, recorder: Recorder): ProducerDriver {
   return {
     send: (record) => life.request(() => sendRecorded(producer, recorder, life.name, record)),
     flush: () => producer.flush(),
@@ -92,7 +92,7 @@ export async function openProducer(
   return linkProducer(await life.app.client(client).producer({ lingerMs: 0, ...settings }), life, recorder);
 }
 
-export interface TransactionalLink {
+interface TransactionalLink {
   readonly recorder: Recorder;
   readonly group: string;
   /** A name for the next transaction, unique in the run. */

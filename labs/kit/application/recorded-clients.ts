@@ -18,7 +18,7 @@ import type {
 import type { Call, Recorder, SeenRecord, SendData, TopicPartition } from '../history/history.ts';
 import { withGetter } from '../with-getter.ts';
 
-export interface Watch {
+interface Watch {
   readonly recorder: Recorder;
   /** The caller's name in the history. */
   readonly process: string;

@@ -15,7 +15,7 @@ import { sendInOrder } from './recorded-send.ts';
 const IN_SYNC_MS_MAX = 60_000;
 const LOOK_MS = 50;
 
-export interface TopicShape {
+interface TopicShape {
   readonly configs?: Readonly<Record<string, string>>;
   /** The replication factor. Default: the cluster's. */
   readonly replicas?: number;
@@ -76,7 +76,7 @@ export async function fillTopic(
   return ends;
 }
 
-export interface SentFlights {
+interface SentFlights {
   readonly admin: AdminDriver;
   readonly flights: readonly PlannedFlight[];
   /** The offset after the last record. A transaction marker may follow it. */

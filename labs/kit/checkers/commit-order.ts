@@ -12,7 +12,7 @@ import { deadLetters } from './effect-count.ts';
 import { countEffects } from './effects.ts';
 import { countBelow, isVisible, placeText } from './index-history.ts';
 
-export interface CommitOptions {
+interface CommitOptions {
   /**
    * Where a group's responsibility starts: the log start (`beginning`, the default) or the first polled offset
    * (`first-poll`).

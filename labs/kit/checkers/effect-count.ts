@@ -66,7 +66,7 @@ export function effectCount(options: EffectOptions = {}): Check {
   });
 }
 
-export interface LastCommit {
+interface LastCommit {
   readonly offset: number;
   readonly operation: number;
 }

@@ -5,7 +5,7 @@
  */
 import type { CompleteCall, HistoryIndex } from './index-history.ts';
 
-export interface EffectCount {
+interface EffectCount {
   least: number;
   most: number;
   /** Index of the first certain effect, or null. */

@@ -65,7 +65,7 @@ export interface Finding {
   readonly places: readonly Place[];
 }
 
-export type CheckStatus = 'valid' | 'invalid' | 'unknown';
+type CheckStatus = 'valid' | 'invalid' | 'unknown';
 
 export interface CheckResult {
   readonly checker: CheckerName;
@@ -75,9 +75,9 @@ export interface CheckResult {
   readonly count: number;
 }
 
-export const FINDINGS_MAX = 20;
+const FINDINGS_MAX = 20;
 
-export interface FindingParts {
+interface FindingParts {
   readonly operations: readonly number[];
   readonly values?: readonly string[];
   readonly places?: readonly Place[];

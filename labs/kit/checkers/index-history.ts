@@ -23,13 +23,8 @@ export interface CompleteCall {
   readonly time: number;
 }
 
-/** A call of one type of operation. */
-export interface CallOf<T extends OperationData['type']> extends CompleteCall {
-  readonly data: Extract<OperationData, { type: T }>;
-}
-
 /** One value at one offset, with the operations that observed it. */
-export interface Sighting {
+interface Sighting {
   readonly value: string;
   readonly key: string | null;
   /** The first acknowledgement or read that observed it. */
@@ -38,7 +33,7 @@ export interface Sighting {
   firstRead: number | null;
 }
 
-export interface PartitionLog {
+interface PartitionLog {
   readonly topic: string;
   readonly partition: number;
   /** Known offsets, ascending. */

@@ -5,7 +5,7 @@
 import { type Check, oneCheck } from './check.ts';
 import { lastCommits } from './effect-count.ts';
 
-export interface LivenessOptions {
+interface LivenessOptions {
   readonly drainMsMax: number;
 }
 

@@ -19,7 +19,7 @@ import type { PlanRun } from './run-plan.ts';
 
 export type { CampaignTask, RunSummary } from './campaign-worker.ts';
 
-export interface CampaignOptions {
+interface CampaignOptions {
   /** The target number of runs. */
   readonly runs: number;
   /**

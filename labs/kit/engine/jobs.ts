@@ -20,7 +20,7 @@ export interface SkippedScenario {
   readonly chineseReason: string;
 }
 
-export interface JobOptions extends Environment {
+interface JobOptions extends Environment {
   readonly profile: Profile;
   readonly clients?: readonly ClientName[];
 }

@@ -22,7 +22,7 @@ import { clusterFlags, inputFlags, setFlags } from './rows.ts';
 import { type PlanRun, runPlan } from './run-plan.ts';
 import { otherRunError, requireSameRun } from './token-release.ts';
 
-export interface ReplayOptions extends Environment {
+interface ReplayOptions extends Environment {
   /** The language of errors. Default: English. */
   readonly language?: Language;
 }

@@ -20,7 +20,7 @@ import { planOf, shrink } from './search.ts';
 import type { ShrunkPlan } from './shrunk-plans.ts';
 
 /** The number of plans to run if there is no violation. */
-export const RUNS_DEFAULT: Readonly<Record<Profile, Readonly<Record<TargetKind, number>>>> = {
+const RUNS_DEFAULT: Readonly<Record<Profile, Readonly<Record<TargetKind, number>>>> = {
   quick: { sim: 500, local: 2, external: 2 },
   full: { sim: 5000, local: 20, external: 20 },
 };
@@ -69,7 +69,7 @@ export interface ScenarioWitness extends SeededPlan {
   readonly shrunkFrom: number;
 }
 
-export interface FixedPlanRun {
+interface FixedPlanRun {
   readonly history: History;
   readonly replay: string;
 }

@@ -9,7 +9,7 @@ import { type OpenTarget, type PlanRun, runPlan } from './run-plan.ts';
 
 export type LoadLab = (name: string) => Promise<Lab>;
 
-export interface Changes extends Partial<Pick<Replay, 'scenario' | 'plan'>> {
+interface Changes extends Partial<Pick<Replay, 'scenario' | 'plan'>> {
   readonly open?: OpenTarget;
 }
 

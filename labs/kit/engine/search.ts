@@ -11,7 +11,7 @@ import { smallerPlans } from './smaller-plans.ts';
 export const SEED_DEFAULT = 20_260_101;
 /** The most that a user can ask for. A search keeps a summary of each run in memory. */
 export const RUNS_MAX = 100_000;
-export const SHRINK_RUNS_MAX = 600;
+const SHRINK_RUNS_MAX = 600;
 
 /** The seed of plan number `index`: 32 bits, well mixed. */
 export function seedOf(seed: number, index: number): number {
@@ -32,7 +32,7 @@ export function planOf<Plan>(arbitrary: fc.Arbitrary<Plan>, planSeed: number): P
   return plan!;
 }
 
-export interface Shrunk<Plan> {
+interface Shrunk<Plan> {
   readonly plan: Plan;
   /** The number of candidates, including repeated ones. */
   readonly runs: number;
@@ -45,7 +45,7 @@ interface Violations {
   readonly violations: readonly string[];
 }
 
-export interface ShrinkOptions<Plan> {
+interface ShrinkOptions<Plan> {
   readonly arbitrary: fc.Arbitrary<Plan>;
   readonly planSeed: number;
   /** Must be deterministic. It is called once per distinct plan. */
@@ -94,12 +94,12 @@ export async function shrink<Plan>(options: ShrinkOptions<Plan>): Promise<Shrunk
   return { plan, runs, isBounded: false };
 }
 
-export interface Counterexample<Plan> extends Shrunk<Plan> {
+interface Counterexample<Plan> extends Shrunk<Plan> {
   readonly index: number;
   readonly planSeed: number;
 }
 
-export interface SearchOptions<Plan> {
+interface SearchOptions<Plan> {
   readonly arbitrary: fc.Arbitrary<Plan>;
   /** `planSeed` is also the seed of the run. Shrunk plans keep it. */
   readonly run: (plan: Plan, planSeed: number) => Promise<RunOutcome>;

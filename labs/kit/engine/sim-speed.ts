@@ -19,7 +19,7 @@ export const STANDARD = { lab: 'replication', scenario: 'storm' } as const;
 const PLANS_PER_SAMPLE = 25;
 const STANDARD_PLAN_MS = 10_000;
 
-export interface SimSpeedOptions {
+interface SimSpeedOptions {
   readonly lab: string;
   readonly scenario: string;
   readonly seed: number;
@@ -28,7 +28,7 @@ export interface SimSpeedOptions {
   readonly onProgress?: (done: number, of: number) => void;
 }
 
-export interface SimSpeed {
+interface SimSpeed {
   readonly lab: string;
   readonly scenario: string;
   readonly seed: number;

@@ -25,7 +25,7 @@ const REDELIVERED = ['EFFECT-DUPLICATE'];
 const STOPS = ['fault:crash-app', 'fault:pause-app'];
 
 /** A scenario or a measurement on real processes. */
-export interface TimedStep<Result> {
+interface TimedStep<Result> {
   readonly name: string;
   readonly run: () => Promise<Result>;
   /** Describes a result that a lack of CPU time can explain. Returns null for any other. */

@@ -13,7 +13,7 @@ import type { Replay } from './replay-token.ts';
 /** Tokens name their release since this one. */
 const FIRST_NAMED = '0.1.0+3dd8182';
 
-export interface Search {
+interface Search {
   /** The command that finds the token's failure again. */
   readonly command: string;
   readonly language: Language;

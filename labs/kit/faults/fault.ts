@@ -13,7 +13,7 @@ export type NodeRef = number | 'leader' | 'follower' | 'followers' | 'in-sync' |
 export type CutDirection = 'both' | 'out' | 'in';
 
 /** The fields that only node faults have. */
-export interface NodeFaultParts {
+interface NodeFaultParts {
   readonly node?: NodeRef;
   /** cut-nodes, slow-link: the other end. Default: every other node. */
   readonly peer?: NodeRef;
@@ -29,7 +29,7 @@ export interface NodeFaultParts {
   readonly handles?: number;
 }
 
-export const FAULT_KINDS = [
+const FAULT_KINDS = [
   'crash-app',
   'stop-app',
   'pause-app',

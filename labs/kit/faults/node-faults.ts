@@ -10,9 +10,9 @@ import fc from 'fast-check';
 import type { DiskPart, NodeDirection, Target } from '../targets/target.ts';
 import type { CutDirection, Fault, FaultKind, FaultMoment, NodeRef } from './fault.ts';
 
-export type { CutDirection, NodeFaultParts, NodeRef } from './fault.ts';
+export type { NodeRef } from './fault.ts';
 
-export const NODE_FAULTS = [
+const NODE_FAULTS = [
   'kill-broker',
   'stop-broker',
   'pause-broker',
@@ -81,7 +81,7 @@ const REF_WORDS: Readonly<Record<Exclude<NodeRef, number>, string>> = {
   all: 'every node',
 };
 
-export function refText(ref: NodeRef): string {
+function refText(ref: NodeRef): string {
   return typeof ref === 'number' ? `node ${ref}` : REF_WORDS[ref];
 }
 
@@ -121,7 +121,7 @@ export function nodeFaultText(fault: Fault & { readonly node: NodeRef }): string
 }
 
 /** The nodes that a fault hits when it fires. */
-export interface Hit {
+interface Hit {
   readonly nodes: readonly number[];
   /** cut-nodes, slow-link. */
   readonly peers: readonly number[];

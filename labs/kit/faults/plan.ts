@@ -9,8 +9,7 @@ import fc from 'fast-check';
 import type { Fault, FaultKind, FaultMoment } from './fault.ts';
 import { isNodeFault, type NodeFaultLimits, nodeFaultArbitrary, nodeFaultText } from './node-faults.ts';
 
-export { FAULT_KINDS, type Fault, type FaultKind, type FaultMoment } from './fault.ts';
-export { type FaultHooks, FaultSchedule } from './schedule.ts';
+export type { Fault, FaultKind } from './fault.ts';
 
 export interface FaultLimits {
   readonly kinds: readonly FaultKind[];

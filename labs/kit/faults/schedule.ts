@@ -10,7 +10,7 @@ import type { Target } from '../targets/target.ts';
 import type { Fault, FaultKind } from './fault.ts';
 import { hitText, isNodeFault, NodeFaults, type WatchedPartition } from './node-faults.ts';
 
-export interface FaultHooks {
+interface FaultHooks {
   /**
    * Handlers that replace the default behavior of a fault. `redeliver`, `rebalance`, `expire`, `fail-work`,
    * `late-request` and `fail-over-redis` need one.

@@ -79,29 +79,29 @@ export interface CommitData extends TopicPartition {
   readonly generation?: number;
 }
 
-export interface AssignData {
+interface AssignData {
   readonly type: 'assign' | 'revoke';
   readonly group: string;
   readonly generation: number;
   readonly partitions: readonly TopicPartition[];
 }
 
-export interface CrashData {
+interface CrashData {
   readonly type: 'crash';
 }
 
-export interface SeekData extends TopicPartition {
+interface SeekData extends TopicPartition {
   readonly type: 'seek';
   readonly offset: number;
 }
 
-export interface TransactionData {
+interface TransactionData {
   readonly type: 'transaction';
   readonly action: 'begin' | 'commit' | 'abort';
   readonly transaction: string;
 }
 
-export interface FaultData {
+interface FaultData {
   readonly type: 'fault';
   readonly kind: string;
   /** The target of the fault. */
@@ -113,24 +113,24 @@ export interface FaultData {
 }
 
 /** The simulator detected a violation of a cluster invariant. */
-export interface InvariantData {
+interface InvariantData {
   readonly type: 'invariant';
   readonly name: InvariantName;
   readonly text: string;
 }
 
 /** All faults have ended. Liveness is measured from here. */
-export interface HealData {
+interface HealData {
   readonly type: 'heal';
 }
 
 /** The application reports that it has consumed everything. */
-export interface DrainedData {
+interface DrainedData {
   readonly type: 'drained';
 }
 
 /** The run reached a goal of the scenario. */
-export interface ReachData {
+interface ReachData {
   readonly type: 'reach';
   readonly goal: string;
 }
@@ -149,7 +149,7 @@ export interface AlarmData extends TopicPartition {
 }
 
 /** The application sent the record to a dead-letter queue. */
-export interface DeadLetterData {
+interface DeadLetterData {
   readonly type: 'dead-letter';
   readonly value: string;
 }
@@ -229,7 +229,7 @@ export interface Call {
   readonly data: OperationData;
 }
 
-export const HISTORY_OPERATIONS_MAX = 1_000_000;
+const HISTORY_OPERATIONS_MAX = 1_000_000;
 
 /** The group member that a process belongs to. Workers belong to their consumer. */
 export function memberOf(process: string): string {

@@ -34,7 +34,7 @@ const DISK_MS_MIN = 5 * 60_000;
 /** For the monitor's admin client. It polls again soon, so it neither retries nor waits long. */
 export const MONITOR_SETTINGS = { retries: '0', 'request.timeout.ms': '5000' } as const;
 
-export const diskName = (broker: number, path: string): string => `disk ${broker} ${path}`;
+const diskName = (broker: number, path: string): string => `disk ${broker} ${path}`;
 
 export class ClusterMonitor {
   readonly intervalMs: number;

@@ -25,7 +25,7 @@ const TIMEOUT_MS = 5_000;
 /** Per broker and poll. */
 const FETCHES_MAX = 4;
 
-export type Topics = ReadonlyMap<string, TopicMetadata>;
+type Topics = ReadonlyMap<string, TopicMetadata>;
 
 export class ClusterReader {
   readonly #admin: Admin;

@@ -19,7 +19,7 @@ export interface Position {
 }
 
 /** The unconsumed records after a position, as counted by `backlogs.ts`. */
-export interface Backlog {
+interface Backlog {
   /** Null if the records were not counted. The difference of the offsets is used then. */
   readonly records: number | null;
   /** There are no committed records between the position and this offset. */

@@ -51,7 +51,7 @@ export interface GroupProgress extends Outlook {
 }
 
 /** The sampled offsets: `positions` by `group/topic-partition`, and `ends` by `topic-partition`. */
-export interface Offsets {
+interface Offsets {
   readonly positions: History;
   readonly ends: History;
 }

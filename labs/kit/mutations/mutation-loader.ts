@@ -7,7 +7,7 @@
 import { registerHooks } from 'node:module';
 import { type Mutation, mutatedText, mutatedUrl } from './mutation.ts';
 
-export interface PlantedMutation {
+interface PlantedMutation {
   /** The mutated file was loaded. */
   readonly isLoaded: boolean;
 }

@@ -12,10 +12,10 @@ import { labModule } from '../registry.ts';
 import type { Mutation, MutationScenario } from './mutation.ts';
 import type { MutationJob, MutationMessage, MutationRun } from './mutation-worker.ts';
 
-export const PLANS_MAX_DEFAULT = 500;
+const PLANS_MAX_DEFAULT = 500;
 const SEARCH_NAMES = { replicas: 'replica search', storage: 'storage search' } as const;
 
-export interface MutationOptions {
+interface MutationOptions {
   readonly seed?: number;
   readonly plansMax?: number;
   /** Uses the replica simulation instead of whole brokers. This is the default for mutations without a scenario. */
@@ -25,7 +25,7 @@ export interface MutationOptions {
   readonly onResult?: (result: MutationResult) => void;
 }
 
-export interface MutationResult {
+interface MutationResult {
   readonly id: string;
   readonly file: string;
   readonly why: string;

@@ -40,7 +40,7 @@ export function consoleOf(output: () => Writable): object {
   return { ...Object.fromEntries(CONSOLE_METHODS.map((name) => [name, methodOf(name)])), Console };
 }
 
-export interface ProcessParts {
+interface ProcessParts {
   readonly events: EventEmitter;
   readonly output: () => Writable;
   /** Milliseconds since the start of the process. */

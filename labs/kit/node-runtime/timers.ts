@@ -16,7 +16,7 @@ const IMMEDIATES_MAX = 100;
 
 type Callback = (...given: unknown[]) => void;
 
-export interface TimerSettings {
+interface TimerSettings {
   /** Grows whenever the program does something that can matter. */
   readonly progress: () => number;
   /** Keeps the context of an `AsyncLocalStorage`. */

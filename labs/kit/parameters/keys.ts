@@ -4,7 +4,7 @@ import type { LabText, ParameterValues } from './parameter.ts';
 
 export const HOT_KEY = 'hot-key';
 
-export interface KeyChoice {
+interface KeyChoice {
   /** The number of generated keys, which are used in turn. Default: the keys of the input, in its order. */
   readonly keys?: number;
   /** The share of the records that get one additional key instead, at even intervals. Default: 0. */

@@ -20,7 +20,7 @@ export interface NumberParameter {
   readonly default?: number;
 }
 
-export interface ChoiceParameter {
+interface ChoiceParameter {
   /** One sentence for `mqlab lab show`. */
   readonly about: LabText;
   readonly choices: readonly string[];

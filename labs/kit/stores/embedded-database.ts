@@ -8,7 +8,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { openSqlite } from './sqlite-file.ts';
 import type { DatabaseServer, DatabaseSession, SqlResult, SqlValue } from './store.ts';
 
-export class SessionEnded extends Error {
+class SessionEnded extends Error {
   constructor() {
     super('the database session has ended');
     this.name = 'SessionEnded';

@@ -16,11 +16,6 @@ export interface Sql {
   query(sql: string, values?: readonly SqlValue[]): Promise<SqlResult>;
 }
 
-export interface Database extends Sql {
-  /** Runs the body in a transaction, and rolls back if it throws. Serialization failures and deadlocks are retried. */
-  transaction<T>(body: (transaction: Sql) => Promise<T>): Promise<T>;
-}
-
 export interface SetOptions {
   /** NX: set only if the key does not exist. */
   readonly onlyIfAbsent?: boolean;
@@ -28,7 +23,7 @@ export interface SetOptions {
   readonly expireMs?: number;
 }
 
-export interface KeyValueStore {
+interface KeyValueStore {
   /** GET. */
   get(key: string): Promise<string | null>;
   /** SET. Returns false if NX found an existing key. */

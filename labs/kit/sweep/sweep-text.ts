@@ -9,7 +9,7 @@ import { findingsOf, followsModel, openMetrics, type PointResult, resultsOf, sho
 import type { Sweep } from './sweep.ts';
 import { SWEEP_WORDS } from './words.ts';
 
-export interface SweepColumn {
+interface SweepColumn {
   readonly name: string;
   readonly align: 'left' | 'right';
   readonly cells: readonly string[];

@@ -23,7 +23,7 @@ import type { PointReply, PointTask } from './point-worker.ts';
 
 const REAL_ROUNDS = 3;
 
-export interface SweepOptions extends Environment {
+interface SweepOptions extends Environment {
   /** A lab of the catalog, a starter, or the path of a user's lab. */
   readonly lab: string;
   /** The comma-separated values by parameter. */
@@ -33,7 +33,7 @@ export interface SweepOptions extends Environment {
   readonly seed: number;
 }
 
-export interface SweepPoint {
+interface SweepPoint {
   readonly given: ParameterValues;
   readonly predicted: Readings;
   /** The finished measurements. */

@@ -3,7 +3,7 @@ import type { NodeView } from '@mqlab/core/broker/node-view.ts';
 import type { Ports } from '@mqlab/core/ports/ports.ts';
 import { startNode } from '@mqlab/core/sim-cluster/start-node.ts';
 
-export interface RunningBroker {
+interface RunningBroker {
   /** A clean shutdown. */
   close(): Promise<void>;
   /** The node's current state. */

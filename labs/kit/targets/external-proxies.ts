@@ -18,7 +18,7 @@ export interface ExternalBroker {
   readonly address: Address;
 }
 
-export interface AppProxy {
+interface AppProxy {
   readonly proxy: KafkaProxy;
   /** Null if more applications started at once than proxies were ready. Only `network` then leads to the proxy. */
   readonly bootstrap: string | null;

@@ -9,7 +9,7 @@ import type { Message } from '@mqlab/core/faults/proxy/translator.ts';
 import { apiOf } from '@mqlab/core/protocol/messages/all.ts';
 import type { AnyApi } from '@mqlab/core/rpc/request-codec.ts';
 
-export interface ApiRule {
+interface ApiRule {
   readonly api: AnyApi;
   readonly request: readonly string[];
   readonly response: readonly string[];

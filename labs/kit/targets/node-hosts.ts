@@ -23,7 +23,7 @@ const HOST = fileURLToPath(new URL('./node-host.ts', import.meta.url));
 /** The installed package is already bundled, and needs no start image. */
 const PROGRAM = extname(HOST) === '.ts' ? join(dirname(HOST), 'node-host-start.ts') : HOST;
 
-export class NodeHosts {
+class NodeHosts {
   readonly #idle: NodeHost[] = [];
 
   /** Returns a host without a broker. It may still be starting. */

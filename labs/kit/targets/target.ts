@@ -165,11 +165,6 @@ export async function leaderOf(target: Target, topic: string, partition: number)
   return (await target.partitionOf(topic, partition))?.leader ?? null;
 }
 
-/** The ISR of a partition, or an empty list if no broker responds. */
-export async function inSyncOf(target: Target, topic: string, partition: number): Promise<readonly number[]> {
-  return (await target.partitionOf(topic, partition))?.inSyncReplicas ?? [];
-}
-
 export class UnsupportedByTarget extends Error {
   constructor(kind: TargetKind, ability: Ability) {
     super(`Target ${kind} does not support ${ability}`);

@@ -13,7 +13,7 @@ import { measured } from '../figures.ts';
 /** Replaces the value at each path. A path separates keys with `/`. */
 export type Change = Readonly<Record<string, unknown>>;
 
-export interface LabValues {
+interface LabValues {
   readonly passing: unknown;
   /** By claim id, followed by the aspect if the claim has one. Each change must make the verdict differ. */
   readonly flips: Readonly<Record<string, readonly Change[]>>;

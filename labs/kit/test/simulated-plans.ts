@@ -18,11 +18,11 @@ export function simulate<Plan>(scenario: Scenario<Plan>, plan: Plan, seed = SEED
   return runPlan(scenario, plan, { target: 'sim', client: 'mqlab', seed, input, options: {} });
 }
 
-export interface SeededPlan<Plan> {
+interface SeededPlan<Plan> {
   readonly plan: Plan;
   readonly seed: number;
 }
-export interface SimulatedPlan<Plan> extends SeededPlan<Plan> {
+interface SimulatedPlan<Plan> extends SeededPlan<Plan> {
   readonly made: PlanRun;
 }
 

@@ -34,7 +34,7 @@ export const STORE = '(store)';
 /** Begins the story of a finding that is about one place. The place follows. */
 export const IN_PLACE = 'place: ';
 
-export interface Judged {
+interface Judged {
   readonly setup: Setup;
   readonly application: Application;
   readonly plan: UserPlan;

@@ -24,7 +24,7 @@ export interface Skipped {
   readonly names?: readonly string[];
 }
 
-export interface RealTarget extends Pick<Environment, 'nodeCommands'> {
+interface RealTarget extends Pick<Environment, 'nodeCommands'> {
   readonly target: TargetKind;
 }
 

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required, runAsUser, systemNode } from './run-as-user.ts';
 
-export interface Installed {
+interface Installed {
   /** The result of `npm pack`. */
   readonly tarball: string;
   /** The project that depends on it. Only `package.interop.test.ts` writes there. */

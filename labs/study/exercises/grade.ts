@@ -44,7 +44,7 @@ export type Grade =
   /** The service does not work even without faults. */
   | { readonly verdict: 'error'; readonly reason: string };
 
-export interface Submission {
+interface Submission {
   readonly exercise: Exercise;
   readonly directory: string;
   /** The language of the story and of the reasons. Default: English. */

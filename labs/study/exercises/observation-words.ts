@@ -116,7 +116,7 @@ const en = {
   },
 };
 
-export type ObservationWords = typeof en;
+type ObservationWords = typeof en;
 
 const FAULTS_ZH: Readonly<Record<TicketFault, string>> = {
   deadline: '消息是否按时发出',

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { attempt } from '@mqlab/core/support/errors.ts';
 import { openWorkspace, STATE, type StoredGrade } from './workspace.ts';
 
-export type LastGrade = StoredGrade & { readonly directory: string };
+type LastGrade = StoredGrade & { readonly directory: string };
 
 /** The latest grade of each exercise, from `parent` and the directories directly in it. */
 export function lastGrades(parent: string): ReadonlyMap<string, LastGrade> {

@@ -2,8 +2,6 @@
 import { type ExerciseText, loadExerciseText } from '@mqlab/reports/study/exercise.ts';
 import type { Exercise } from './catalog.ts';
 
-export type { ExerciseText };
-
 export const LANGS = ['en', 'zh'] as const;
 /** The language of the text, as opposed to that of the program. */
 export type Lang = (typeof LANGS)[number];

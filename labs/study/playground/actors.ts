@@ -11,7 +11,7 @@ import type { Action } from './plan.ts';
 import type { PlayEvent } from './snapshot.ts';
 
 /** An application that can be started. `ended` is called when its process dies. */
-export interface Application {
+interface Application {
   readonly name: string;
   start(): void;
   ended(): void;

@@ -38,7 +38,7 @@ export interface Judgement {
 }
 
 /** The current state of the cluster and its consumers. */
-export interface Held {
+interface Held {
   /** The leader's log for each partition, or null if it has no leader. */
   readonly logs: readonly (readonly RecordSnapshot[] | null)[];
   /** The committed offset by partition. */

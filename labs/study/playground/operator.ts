@@ -11,7 +11,7 @@ const TIMES = { 'request.timeout.ms': 1000, 'default.api.timeout.ms': 3000 } as 
 
 /** The Kafka names of the topic settings. */
 const CONFIGS = { minInSync: 'min.insync.replicas', unclean: 'unclean.leader.election.enable' } as const;
-export type TopicSetting = keyof typeof CONFIGS | 'partitions';
+type TopicSetting = keyof typeof CONFIGS | 'partitions';
 
 function openAdmin(target: Target): Admin {
   const { ports, bootstrap } = target.app(NAME);

@@ -23,7 +23,7 @@ export const SETTINGS_DEFAULT: PlaySettings = {
   failing: 'again',
 };
 
-export const PARTITIONS_MAX = 4;
+const PARTITIONS_MAX = 4;
 export const SEND_COUNT_MAX = 20;
 export const STREAM_MS_MAX = 60_000;
 export const KEY_CHARACTERS_MAX = 40;
@@ -32,7 +32,7 @@ export const COMMANDS_MAX = 400;
 export const TIME_MS_MAX = 1_800_000;
 
 /** The actions, each with the processes that it applies to. */
-export const ACTIONS = {
+const ACTIONS = {
   kill: 'all',
   start: 'all',
   pause: 'all',

@@ -9,7 +9,7 @@ import { REPLAY_WORDS } from './replay-words.ts';
 import { Session } from './session.ts';
 import { parsePlan, planToken } from './token.ts';
 
-export interface ReplayedSession {
+interface ReplayedSession {
   readonly lines: readonly string[];
   /** One line per checker with a finding, or a single `holds` line. */
   readonly verdicts: readonly VerdictLine[];

@@ -7,7 +7,7 @@
 import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import type { Command } from './plan.ts';
 
-export type TourStop = {
+type TourStop = {
   /** The label of the button that plays the session from `from` to `token`. */
   readonly action: Bilingual;
   /** The command in the diagram that does the same as that button. */

@@ -10,7 +10,7 @@ export interface Reference {
   readonly command?: string;
 }
 
-export interface References {
+interface References {
   readonly files: readonly Reference[];
   /** The directories above it in which it may look for data. Each ends with a slash. */
   readonly around: readonly string[];

@@ -9,7 +9,7 @@ import { kindOf } from '../levels.ts';
 import { type Reference, referencesOf, type Tree } from './references.ts';
 
 /** Each selected test, with the chain of files from it to a changed file. The chain is empty if there is none. */
-export type Selection = ReadonlyMap<string, readonly string[]>;
+type Selection = ReadonlyMap<string, readonly string[]>;
 
 interface Uses {
   readonly files: readonly Reference[];

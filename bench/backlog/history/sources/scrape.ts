@@ -7,7 +7,7 @@ import type { Sheet } from './sheet.ts';
 import { exactStamp, stampOf } from './stamps.ts';
 import { Transcript } from './transcript.ts';
 
-export interface TimedValue extends Value {
+interface TimedValue extends Value {
   /** Seconds since the epoch, or NaN. */
   readonly time: number;
 }

@@ -64,7 +64,7 @@ export interface Moment extends Place {
 }
 
 /** Something that the source lacks in one row, or in all of them. */
-export interface Gap {
+interface Gap {
   readonly kind: OmissionKind;
   readonly name: string;
   readonly row: number | undefined;

@@ -5,7 +5,7 @@ import { DAY_SECONDS, durationSeconds } from '@mqlab/core/support/units.ts';
 import { errorAt, type Remark, where } from './messages.ts';
 import type { Moment, Sheet } from './sheet.ts';
 
-export interface Timeline {
+interface Timeline {
   /** One for each row of the sheet, in any order. */
   readonly seconds: readonly number[];
   readonly kind: 'epoch' | 'written' | 'interval';

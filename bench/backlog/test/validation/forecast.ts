@@ -22,7 +22,7 @@ export interface Forecast {
 }
 
 /** By the consumers' own output. */
-export interface Outcome {
+interface Outcome {
   /** Null if the lag was never gone. */
   readonly drainedAt: number | null;
   readonly unprocessed: number;

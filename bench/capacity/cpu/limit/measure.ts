@@ -13,7 +13,7 @@ import { runLoadTest } from '../../load-test/run.ts';
 import { MEASURED_CORES } from './limit-model.ts';
 import { FIT_WORKLOADS, type LimitWorkload, topicsOf } from './workloads.ts';
 
-export interface MeasuredStep extends Pick<Step, 'bytesPerSecond' | 'p50Ms' | 'p99Ms' | 'shortfall' | 'overload'> {
+interface MeasuredStep extends Pick<Step, 'bytesPerSecond' | 'p50Ms' | 'p99Ms' | 'shortfall' | 'overload'> {
   /** CPU seconds per second of all brokers, and the part that their JIT compilers took. */
   readonly cores: number;
   readonly jitCores: number;

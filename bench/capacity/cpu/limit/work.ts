@@ -53,7 +53,7 @@ function merged(rate: number, streams: number, waitSeconds: number, itemsMax: nu
 export const FETCH_BYTES = 2 ** 20;
 
 /** Rates of log bytes per second. */
-export interface Flows {
+interface Flows {
   readonly produced: number;
   readonly replicated: number;
   readonly consumed: number;

@@ -21,7 +21,7 @@ export type Work = Record<(typeof WORK_NAMES)[number], number>;
 /** CPU seconds per unit of work, and per second of an idle broker. `fetchSeconds` is for `combinedShare`. */
 export type CpuCosts = Readonly<Work & { idleBrokers: number; fetchSeconds: number }>;
 
-export interface Placement {
+interface Placement {
   /** The payload per second. */
   readonly bytesPerSecond: number;
   /** Log bytes per payload byte. */

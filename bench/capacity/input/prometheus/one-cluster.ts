@@ -13,7 +13,7 @@ const BROKER_LABEL = /broker|zone|rack|version|revision|pool|(^|_)az$|^(kafka_|s
 /** Two series count as simultaneous above this average number. A renamed job overlaps with its old name briefly. */
 const SIMULTANEOUS = 1.05;
 
-export interface Origin {
+interface Origin {
   /** The selector of the series, which have a `topic` label. */
   readonly series: string;
   readonly targets: readonly Labels[];

@@ -4,7 +4,7 @@ import { named, namedLike, type Reader } from '../../../common/prometheus/reader
 import { PER_TOPIC } from './meters.ts';
 
 /** Each map is by topic. */
-export interface Layout {
+interface Layout {
   readonly partitions: ReadonlyMap<string, number>;
   readonly replicas: ReadonlyMap<string, number>;
   readonly groups: ReadonlyMap<string, number>;

@@ -11,7 +11,7 @@ import { namesText } from '../../model/words.ts';
 import { RATE_FIELDS, topicOf } from '../topic-fields.ts';
 import { type Row, rowText } from './table.ts';
 
-export interface Totals {
+interface Totals {
   readonly topics: readonly Row[];
   readonly doubts: readonly Bilingual[];
 }

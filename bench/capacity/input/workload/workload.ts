@@ -24,7 +24,7 @@ import { defaultsOf, readingsOf, withoutPlaceholders } from './placeholders.ts';
 import { type Row, type Rows, tableRows } from './table.ts';
 import { withoutTotals } from './totals.ts';
 
-export interface Workload {
+interface Workload {
   readonly topics: TopicLoad[];
   /** The values of each topic, with those of the flags and of `defaults`. */
   readonly texts: readonly TopicTexts[];
@@ -72,7 +72,7 @@ const RIVALS: readonly (readonly (keyof TopicTexts)[])[] = [
   ['keys', 'compactedSize'],
 ];
 
-export function withDefaults(defaults: TopicTexts, own: TopicTexts): TopicTexts {
+function withDefaults(defaults: TopicTexts, own: TopicTexts): TopicTexts {
   const replaced = RIVALS.filter((fields) => fields.some((field) => field in own)).flat();
   // An uncompressed topic does not inherit the ratio of the others.
   if (own.compression !== undefined && parseCompression(own.compression) === 'none') replaced.push('compressionRatio');

@@ -9,7 +9,7 @@ import { type BrokerLoss, type CatchUp, predictionOf } from '../result.ts';
 import { backlogBytesPerSecondOf } from './plan.ts';
 import type { Drain, Outage, Phase } from './result.ts';
 
-export interface Setting {
+interface Setting {
   readonly planned: Question;
   /** From `questionOfTest`, so its average load is the peak. */
   readonly tested: Question;

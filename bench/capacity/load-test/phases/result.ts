@@ -3,7 +3,7 @@ import type { Shortfall as StepShortfall } from '../../../engine/judge.ts';
 import type { Outcome } from '../steps.ts';
 
 export type Shortfall = Exclude<StepShortfall, 'throttled'>;
-export type Verdict = Outcome['verdict'];
+type Verdict = Outcome['verdict'];
 
 /** A part of a phase. Rates are in records. */
 export interface Stage {

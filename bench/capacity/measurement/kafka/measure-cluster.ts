@@ -27,7 +27,7 @@ import { RECORDED_CONSTANTS } from './recorded.ts';
 
 type Settings = Readonly<Record<string, string>> & { readonly 'bootstrap.servers': string };
 
-export interface ClusterOptions {
+interface ClusterOptions {
   readonly access: ClusterAccess;
   readonly producer: Settings;
   readonly consumer: Settings;

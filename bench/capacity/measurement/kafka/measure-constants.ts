@@ -13,7 +13,7 @@ import { kafkaToolsMissing } from '../../../internal/peers/kafka/tools.ts';
 import type { Constants } from '../../model/constants.ts';
 import { constantsOfRun, PLANNER_WORKLOADS } from './constants-of-run.ts';
 
-export interface MeasureOptions {
+interface MeasureOptions {
   readonly payload: Payload;
   /** The command that repeats the measurement. */
   readonly command: string;

@@ -11,7 +11,7 @@ import { type RunningServer, startServer } from '../../../common/programs/start-
 import { SMALL_JVM } from '../../../internal/peers/kafka/node.ts';
 import { type TrogdorRole, trogdorArgs, trogdorJars } from '../../../internal/peers/trogdor/install.ts';
 
-export interface RunningTrogdor {
+interface RunningTrogdor {
   readonly url: string;
   readonly coordinator: RunningServer;
   readonly agents: readonly RunningServer[];

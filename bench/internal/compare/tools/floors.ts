@@ -18,7 +18,7 @@ import { DRAIN_CPU, LIVE_CPU, LOG_RATIO, PRODUCE_CPU, runToolWorkload, type Tool
 import { producerProperties, type ToolWorkload } from './tool-workload.ts';
 
 /** CPU seconds per GB of payload. */
-export interface WorkloadCosts {
+interface WorkloadCosts {
   readonly sink: number;
   readonly decompress: number;
 }

@@ -15,7 +15,7 @@ import { measureFloors } from './floors.ts';
 import { measureToolRounds, stepOf } from './tool-rounds.ts';
 import type { ToolWorkload } from './tool-workload.ts';
 
-export interface ProductionOptions {
+interface ProductionOptions {
   readonly tools: KafkaTools;
   readonly workloads: readonly ToolWorkload[];
   readonly payload: Payload;

@@ -19,7 +19,7 @@ export interface Step {
   run(session: Session, round: Round): Promise<Metrics>;
 }
 
-export interface ToolRounds {
+interface ToolRounds {
   readonly systems: readonly System[];
   readonly open: (system: System) => Promise<Session>;
   readonly steps: readonly Step[];

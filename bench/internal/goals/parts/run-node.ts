@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { platformHas } from '@mqlab/core/ports/real/platform.ts';
 import { killOnExit } from '../../../common/programs/kill-on-exit.ts';
 
-export interface ProcessResult {
+interface ProcessResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;

@@ -20,7 +20,7 @@ const cacheDir = import.meta.url.endsWith('.ts')
   : join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'mqlab');
 const MAVEN_MS_MAX = 600_000;
 
-export type Classpath = { readonly classpath: string; readonly version: string } | { readonly missing: string };
+type Classpath = { readonly classpath: string; readonly version: string } | { readonly missing: string };
 
 function pomText(): string {
   return readFileSync(pom, 'utf8');

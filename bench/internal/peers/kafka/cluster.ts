@@ -4,7 +4,7 @@ import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import type { RunningServer } from '../../../common/programs/start-server.ts';
 import { nodeAddresses, nodeSettings, startKafkaNode } from './node.ts';
 
-export interface KafkaCluster {
+interface KafkaCluster {
   readonly bootstrap: string;
   /** Sends SIGKILL. Node ids start at 1. */
   kill(id: number): Promise<void>;

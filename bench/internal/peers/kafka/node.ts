@@ -8,7 +8,7 @@ import { kafkaClasspath } from './classpath.ts';
 
 export type KafkaSettings = Readonly<Record<string, string | number | boolean>>;
 
-export interface NodeAddress {
+interface NodeAddress {
   readonly id: number;
   readonly port: number;
   readonly controllerPort: number;

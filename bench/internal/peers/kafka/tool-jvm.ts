@@ -20,7 +20,7 @@ const OUTPUT_CHARS_MAX = 50_000;
 let hasCompiler: boolean | undefined;
 
 /** Returns whether `java` can run a source file, and so whether a JVM is reused. */
-export function reusesJvm(): boolean {
+function reusesJvm(): boolean {
   hasCompiler ??= /^jdk\.compiler@/m.test(spawnSync('java', ['--list-modules'], { encoding: 'utf8' }).stdout ?? '');
   return hasCompiler;
 }

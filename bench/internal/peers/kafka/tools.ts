@@ -7,7 +7,7 @@ import { kafkaClasspath } from './classpath.ts';
 import { propertiesText } from './node.ts';
 import { ToolJvm } from './tool-jvm.ts';
 
-export interface ProducerPerformance {
+interface ProducerPerformance {
   readonly records: number;
   readonly recordsPerSecond: number;
   readonly bytesPerSecond: number;
@@ -16,14 +16,14 @@ export interface ProducerPerformance {
   readonly p999Ms: number;
 }
 
-export interface ConsumerPerformance {
+interface ConsumerPerformance {
   readonly records: number;
   /** Excludes the time to join the group. */
   readonly recordsPerSecond: number;
   readonly bytesPerSecond: number;
 }
 
-export interface EndToEndLatency {
+interface EndToEndLatency {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly p999Ms: number;
@@ -40,7 +40,7 @@ export interface ToolRun {
 }
 
 /** A payload in the format of `--payload-file`. */
-export interface PayloadFile {
+interface PayloadFile {
   readonly path: string;
   readonly meanBytes: number;
 }

@@ -18,7 +18,7 @@ const STOP_MS_MAX = 60_000;
 /** The broker logs this at shutdown. */
 const TRANSFER = /from memory, (\d+) by sendfile, (\d+) by copying from disk/;
 
-export interface MqlabOptions {
+interface MqlabOptions {
   readonly name: string;
   readonly title: string;
   readonly version: string;

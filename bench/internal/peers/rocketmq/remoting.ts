@@ -20,7 +20,7 @@ export interface Response {
   readonly body: Buffer;
 }
 
-export type Fields = Readonly<Record<string, string | number | boolean>>;
+type Fields = Readonly<Record<string, string | number | boolean>>;
 type Answered = (error: Error | null, response: Response | null) => void;
 
 const frameBytesMax = 64 * 1024 * 1024;

@@ -17,7 +17,7 @@ export type GroupAssignment = ReadonlyMap<string, readonly TopicPartition[]>;
  * With `eager`, members revoke all partitions before they rejoin. With `cooperative` (KIP-429), they revoke only the
  * partitions that move, which takes a second rebalance.
  */
-export type RebalanceProtocol = 'eager' | 'cooperative';
+type RebalanceProtocol = 'eager' | 'cooperative';
 
 /**
  * Assigns partitions to the members of a classic group. The group leader runs it.
@@ -46,7 +46,7 @@ export function sortMembers<T extends Pick<GroupMember, 'memberId' | 'groupInsta
   });
 }
 
-export function compareText(a: string, b: string): number {
+function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 

@@ -78,12 +78,12 @@ function checkReplacement(oldChain: string | undefined, newChain: string | undef
   }
 }
 
-export interface ContextOptions extends SecureContextOptions {
+interface ContextOptions extends SecureContextOptions {
   readonly key?: string;
   readonly cert?: string;
 }
 
-export interface PeerVerification {
+interface PeerVerification {
   readonly checkServerIdentity?: () => undefined;
   readonly rejectUnauthorized?: false;
 }

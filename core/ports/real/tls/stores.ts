@@ -16,7 +16,7 @@ import { StoreError } from './store-error.ts';
  * Invariant: an identity's chain starts with the certificate of its key. Errors name the store's setting and path, but
  * never its content.
  */
-export interface Identity {
+interface Identity {
   readonly key: string;
   /** PEM certificates, starting with that of the key. */
   readonly chain: string;

@@ -14,7 +14,7 @@ export interface Names {
   readonly closedAbsent: string;
 }
 
-export interface Question {
+interface Question {
   readonly what: string;
   readonly body: (vars: Vars) => Body;
 }

@@ -25,13 +25,13 @@ export interface Landing {
 }
 
 /** The position of a record that a handler received. */
-export interface Entry extends Landing {
+interface Entry extends Landing {
   readonly partition: number;
   readonly offset: string;
   readonly source: string | undefined;
 }
 
-export interface Delays {
+interface Delays {
   readonly origin: string;
   readonly landings: number;
   readonly delayMinutes: number;
@@ -66,7 +66,7 @@ export class Logbook {
 }
 
 @Controller()
-export class FlightsController {
+class FlightsController {
   readonly #logbook: Logbook;
 
   constructor(logbook: Logbook) {

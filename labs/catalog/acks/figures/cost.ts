@@ -66,7 +66,7 @@ function cellsOf(): Cell[] {
   ];
 }
 
-export interface Price {
+interface Price {
   readonly figures: Record<string, Figure>;
   readonly charts: Record<string, BarChart>;
   readonly price: readonly PriceRow[];

@@ -22,7 +22,7 @@ import type { Crew, Post } from './crew.ts';
 import { KCAT, kcatVersion, startKcat } from './kcat.ts';
 import { WAYS } from './ways.ts';
 
-export type Strike = 'kill' | 'end';
+type Strike = 'kill' | 'end';
 export const STRIKES: readonly Strike[] = ['kill', 'end'];
 
 export interface Cell {

@@ -6,9 +6,9 @@
 import type { ClientName } from '../../../kit/drivers/driver.ts';
 import type { Way } from './way.ts';
 
-export type { Seen, Way, WaySettings, WayWorker } from './way.ts';
+export type { WayWorker } from './way.ts';
 
-export interface WayRow {
+interface WayRow {
   readonly id: string;
   readonly client: ClientName;
   /** Short enough for a row heading. */

@@ -5,7 +5,7 @@
  */
 import type { PolledRecord } from '../../../kit/drivers/driver.ts';
 
-export interface Origin {
+interface Origin {
   readonly partition: number;
   readonly offset: number;
 }

@@ -8,7 +8,7 @@ import type { Environment } from '../app/environment.ts';
 const JOIN_POLL_MS = 20;
 const JOIN_MS_MAX = 60_000;
 
-export interface GroupSettings {
+interface GroupSettings {
   /** The prefix of the members' process names. */
   readonly name: string;
   readonly size: number;

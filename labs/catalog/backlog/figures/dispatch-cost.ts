@@ -11,7 +11,7 @@ import type { Target } from '../../../kit/targets/target.ts';
 import { dispatchByKey, dispatchRoundRobin } from '../app/dispatcher.ts';
 import { PARAMETERS } from '../parameters.ts';
 
-export interface DispatchCost {
+interface DispatchCost {
   readonly recordsPerSecond: number;
   readonly p99Ms: number;
 }

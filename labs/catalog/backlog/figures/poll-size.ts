@@ -11,7 +11,7 @@ import { consume } from '../app/consumer.ts';
 
 export const POLL_SIZES: readonly number[] = [1, 10, 500];
 
-export interface PollSizeSettings {
+interface PollSizeSettings {
   readonly maxPollRecords: number;
   readonly workMs: number;
   readonly records: number;

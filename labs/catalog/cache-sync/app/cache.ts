@@ -7,7 +7,7 @@ export interface Row {
 }
 
 /** The product's cache entry. Each call is atomic. */
-export interface Cache {
+interface Cache {
   get(): Promise<Row | null>;
   set(row: Row): Promise<void>;
   /** A script that writes the row, unless the entry has the same or a higher version. */

@@ -41,7 +41,7 @@ interface Subject {
   readonly close: () => Promise<void>;
 }
 
-export interface Price {
+interface Price {
   readonly figures: Readonly<Record<string, Figure>>;
   readonly charts: Readonly<Record<string, BarChart>>;
   readonly price: readonly PriceRow[];

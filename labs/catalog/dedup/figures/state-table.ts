@@ -16,10 +16,10 @@ import { SCENARIOS, WAYS } from '../scenarios.ts';
 import { LEASE_MS } from '../strategies/global-id.ts';
 
 /** `resent`: the outbox relay repeated a notification, which its at-least-once delivery allows. */
-export type CellOutcome = 'holds' | 'resent' | 'repeated' | 'lost' | 'stale';
-export type Strike = 'crash' | 'pause';
+type CellOutcome = 'holds' | 'resent' | 'repeated' | 'lost' | 'stale';
+type Strike = 'crash' | 'pause';
 
-export interface StateRow {
+interface StateRow {
   readonly id: string;
   readonly title: string;
   readonly outcomes: Readonly<Record<Strike, ReadonlyMap<Moment, CellOutcome>>>;
@@ -34,7 +34,7 @@ export interface StateTable {
 
 const STEPS_MAX = 40;
 /** Longer than the session timeout and the lease. */
-export const PAUSE_MS = LEASE_MS + 300;
+const PAUSE_MS = LEASE_MS + 300;
 const WORSE: Readonly<Record<CellOutcome, number>> = { holds: 0, resent: 1, stale: 2, repeated: 2, lost: 3 };
 
 export async function makeStateTable(

@@ -9,9 +9,9 @@ export const PAYMENTS = 'CREATE TABLE payments (order_id TEXT NOT NULL, airport 
 /** Speeds up the lookup. The index is not unique. */
 const INDEX_OF_ORDERS = 'CREATE INDEX payments_of_order ON payments (order_id)';
 /** The order is the primary key. */
-export const PAYMENTS_BY_ORDER =
+const PAYMENTS_BY_ORDER =
   'CREATE TABLE payments (order_id TEXT PRIMARY KEY, airport TEXT NOT NULL, miles INTEGER NOT NULL)';
-export const BOARDS = 'CREATE TABLE boards (airport TEXT PRIMARY KEY, miles INTEGER NOT NULL, flights TEXT NOT NULL)';
+const BOARDS = 'CREATE TABLE boards (airport TEXT PRIMARY KEY, miles INTEGER NOT NULL, flights TEXT NOT NULL)';
 
 export const INSERT_PAYMENT = 'INSERT INTO payments (order_id, airport, miles) VALUES ($1, $2, $3)';
 
@@ -25,8 +25,8 @@ async function insert(order: Order, { database }: Stores): Promise<void> {
 }
 // #end
 
-export const LOOK_UP_PAYMENT = 'SELECT airport FROM payments WHERE order_id = $1';
-export const UPDATE_PAYMENT = 'UPDATE payments SET airport = $2, miles = $3 WHERE order_id = $1';
+const LOOK_UP_PAYMENT = 'SELECT airport FROM payments WHERE order_id = $1';
+const UPDATE_PAYMENT = 'UPDATE payments SET airport = $2, miles = $3 WHERE order_id = $1';
 
 // #excerpt look-up-then-insert
 async function lookUpThenInsert(order: Order, { database }: Stores): Promise<void> {
@@ -37,7 +37,7 @@ async function lookUpThenInsert(order: Order, { database }: Stores): Promise<voi
 }
 // #end
 
-export const UPSERT_PAYMENT =
+const UPSERT_PAYMENT =
   'INSERT INTO payments (order_id, airport, miles) VALUES ($1, $2, $3) ' +
   'ON CONFLICT (order_id) DO UPDATE SET airport = excluded.airport, miles = excluded.miles';
 
@@ -48,7 +48,7 @@ async function upsert(order: Order, { database }: Stores): Promise<void> {
 }
 // #end
 
-export const UPSERT_ADD =
+const UPSERT_ADD =
   'INSERT INTO boards (flights, airport, miles) VALUES ($1, $2, $3) ' +
   "ON CONFLICT (airport) DO UPDATE SET miles = boards.miles + excluded.miles, flights = boards.flights || ' ' || excluded.flights";
 

@@ -5,8 +5,8 @@
 import { INSERT_PAYMENT, PAYMENTS, paymentOf } from './primary-key.ts';
 import { countIds, countPayments, type Order, type Readers, type Stores, type Strategy } from './strategy.ts';
 
-export const PROCESSED = 'CREATE TABLE processed (order_id TEXT PRIMARY KEY)';
-export const OUTBOX = 'CREATE TABLE outbox (order_id TEXT PRIMARY KEY, sequence INTEGER NOT NULL)';
+const PROCESSED = 'CREATE TABLE processed (order_id TEXT PRIMARY KEY)';
+const OUTBOX = 'CREATE TABLE outbox (order_id TEXT PRIMARY KEY, sequence INTEGER NOT NULL)';
 
 /** If the id exists, no row is inserted and `changes` is 0. */
 export const INSERT_PROCESSED = 'INSERT INTO processed (order_id) VALUES ($1) ON CONFLICT (order_id) DO NOTHING';
@@ -44,7 +44,7 @@ async function inboxThenOutside(order: Order, { database, redis }: Stores): Prom
 }
 // #end
 
-export const INSERT_OUTBOX = 'INSERT INTO outbox (order_id, sequence) VALUES ($1, $2)';
+const INSERT_OUTBOX = 'INSERT INTO outbox (order_id, sequence) VALUES ($1, $2)';
 export const NEXT_IN_OUTBOX = 'SELECT order_id FROM outbox ORDER BY sequence LIMIT 1';
 export const DELETE_OUTBOX = 'DELETE FROM outbox WHERE order_id = $1';
 

@@ -7,7 +7,7 @@ export const GROUP = 'notifier';
 export const POLL_MS = 50;
 
 /** A side effect outside Kafka that cannot be undone. */
-export interface Mailbox {
+interface Mailbox {
   send(record: SeenRecord): Promise<void>;
 }
 

@@ -19,7 +19,7 @@ export const MOVE_IF_NOT_PAST = 'UPDATE positions SET next = $1 WHERE partition 
 export const MOVE_IF_EQUAL = 'UPDATE positions SET next = $1 WHERE partition = 0 AND next = $2';
 export const MOVE = 'UPDATE positions SET next = $1 WHERE partition = 0';
 
-export async function seekToStored({ consumer, database }: Application): Promise<void> {
+async function seekToStored({ consumer, database }: Application): Promise<void> {
   const { rows } = await database.query(SELECT_POSITION);
   await consumer.seek({ topic: SOURCE, partition: 0, offset: Number(rows[0]?.next ?? 0) });
 }

@@ -26,7 +26,7 @@ const DUE_GAP_MS = 0.5;
 /** The number of records sent before awaiting them. */
 const WAVE = 500;
 
-export interface Price {
+interface Price {
   readonly figures: Record<string, Figure>;
   readonly charts: Record<string, BarChart>;
   readonly price: readonly PriceRow[];

@@ -28,7 +28,7 @@ export interface Setup {
   readonly looksBack: boolean;
 }
 
-export interface Application {
+interface Application {
   readonly consumer: ConsumerDriver;
   /** The transactional producer, opened on the first call. */
   readonly producer: () => Promise<TransactionalDriver>;
@@ -38,7 +38,7 @@ export interface Application {
   readonly stamp: (kind: string, record: SeenRecord) => string;
 }
 
-export interface PlainApplication extends Pick<Application, 'consumer' | 'stamp'> {
+interface PlainApplication extends Pick<Application, 'consumer' | 'stamp'> {
   readonly plain: ProducerDriver;
 }
 

@@ -19,7 +19,7 @@ export interface SourceRow extends Departure {
 }
 
 /** The source system of the records. */
-export interface Source {
+interface Source {
   /** The rows with offsets from `from` up to but excluding `to`. */
   between(from: number, to: number): Promise<readonly SourceRow[]>;
   since(timeMs: number): Promise<readonly SourceRow[]>;

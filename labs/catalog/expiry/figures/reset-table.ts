@@ -22,12 +22,12 @@ const CASES = {
   deleted: { title: 'expired', committed: 1 },
   beyond: { title: 'past the end', committed: 1000 },
 } as const;
-export type CaseName = keyof typeof CASES;
+type CaseName = keyof typeof CASES;
 export const CASE_NAMES = Object.keys(CASES) as CaseName[];
 export const CASE_TITLES = CASE_NAMES.map((name) => CASES[name].title);
 
 export type Began = 'first left' | 'end' | 'error' | 'nothing';
-export interface ResetCell {
+interface ResetCell {
   readonly began: Began;
   readonly error?: string;
 }

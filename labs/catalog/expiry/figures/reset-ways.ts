@@ -17,7 +17,7 @@ import { kcatVersion } from '../../../kit/drivers/kcat-version.ts';
 
 export type FirstSeen = { readonly offset: number } | { readonly error: string };
 
-export interface Begun {
+interface Begun {
   readonly first: Promise<FirstSeen>;
   stop(): Promise<void>;
 }

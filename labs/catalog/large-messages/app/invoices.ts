@@ -1,14 +1,14 @@
 /** Three ways to send the invoice of an order: in the record, by reference, and in chunks. */
 import type { Producer } from '@mqlab/core/client/producer/producer.ts';
 
-export interface Invoice {
+interface Invoice {
   readonly topic: string;
   readonly order: string;
   readonly file: Buffer;
 }
 
 /** An object store such as S3. */
-export interface Bucket {
+interface Bucket {
   put(name: string, file: Buffer): Promise<void>;
 }
 

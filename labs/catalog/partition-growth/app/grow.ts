@@ -2,7 +2,7 @@
  * Adds partitions to a topic in use, immediately or after a drain. Producers are stopped meanwhile, as in a deployment.
  */
 
-export interface Growing {
+interface Growing {
   readonly addPartitions: () => Promise<void>;
   /** The number of unprocessed records. */
   readonly lag: () => Promise<number>;

@@ -33,7 +33,7 @@ export const CLIENT_PARTITIONS = [3, 4] as const;
 const KEYLESS = 12;
 const KCAT_MS_MAX = 10_000;
 
-export interface KeyFigures {
+interface KeyFigures {
   readonly figures: Record<string, Figure>;
   readonly charts: Record<string, ChartSpec>;
   readonly tables: Record<string, Table>;

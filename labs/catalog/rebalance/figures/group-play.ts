@@ -13,7 +13,7 @@ export const TOPICS = ['arrivals', 'departures'] as const;
 export const PARTITIONS = 3;
 export const MEMBERS = ['c1', 'c2', 'c3'] as const;
 /** The interval between records in a partition. */
-export const FLOW_MS = 25;
+const FLOW_MS = 25;
 /** The processing time per batch. The group waits for the slowest member. */
 export const WORK_MS = 60;
 export const HEARTBEAT_MS = 100;

@@ -8,7 +8,7 @@ import type { TopicPartition } from '../../../kit/history/history.ts';
 
 export const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-export interface Owned {
+interface Owned {
   readonly partition: string;
   readonly member: string;
   readonly fromMs: number;

@@ -15,7 +15,7 @@ import type { AppProcess } from '../../../kit/targets/target.ts';
 import { GROUP, LEDGER, MAIN, PARTITIONS } from './clients.ts';
 import type { Change } from './plan.ts';
 
-export const EXTRA = 'extra';
+const EXTRA = 'extra';
 const REPLICAS = 3;
 const CHANGE_MS_MAX = 5000;
 const PREFERRED = 0;
@@ -25,7 +25,7 @@ const EVERYTHING = [
 ];
 
 /** What still prevents full recovery, and the group's committed offsets. */
-export interface Look {
+interface Look {
   readonly missing: readonly string[];
   readonly committed: readonly CommitOffset[];
 }

@@ -10,9 +10,9 @@ import { describeFault, type Fault, type FaultKind, faultsArbitrary } from '../.
 
 /** Faults and changes occur within this virtual time. */
 export const SPAN_MS = 3000;
-export const BROKERS = [3, 4, 5] as const;
+const BROKERS = [3, 4, 5] as const;
 
-export type ChangeKind = 'create' | 'delete' | 'reassign' | 'elect';
+type ChangeKind = 'create' | 'delete' | 'reassign' | 'elect';
 
 export interface Change {
   readonly kind: ChangeKind;
@@ -22,7 +22,7 @@ export interface Change {
   readonly shift: number;
 }
 
-export interface Transaction {
+interface Transaction {
   readonly records: number;
   readonly end: 'commit' | 'abort';
 }
@@ -31,7 +31,7 @@ export interface Transaction {
  * `always`: fsync before each acknowledgement. `never`: no fsync, and one node may lose power. `none`: no fsync and no
  * power loss.
  */
-export type Flushing = 'always' | 'never' | 'none';
+type Flushing = 'always' | 'never' | 'none';
 
 export interface AgreementPlan {
   readonly brokers: number;

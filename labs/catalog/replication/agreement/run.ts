@@ -122,7 +122,7 @@ export async function runAgreement(plan: AgreementPlan, context: RunContext): Pr
 }
 
 /** The probe offsets, by partition of the main topic. */
-export type Probed = readonly number[];
+type Probed = readonly number[];
 
 /** Writes a probe to each partition. Returns null if that fails. */
 async function probe({ target, client }: RunContext): Promise<Probed | null> {

@@ -20,7 +20,7 @@ const ASSIGNMENTS: readonly (readonly number[])[] = [
   [5, 2, 1],
 ];
 
-export interface Elections {
+interface Elections {
   readonly count: number;
   readonly asSaid: number;
   /** Successors that are not first in the ISR list. */

@@ -24,7 +24,7 @@ interface Stage {
   readonly elected: boolean;
 }
 
-export interface Quorum {
+interface Quorum {
   readonly table: Table;
   readonly figures: Readonly<Record<string, Figure>>;
   readonly isConfirmed: boolean;

@@ -30,7 +30,7 @@ interface Sample {
   readonly isSettled: boolean;
 }
 
-export interface WatermarkPicture {
+interface WatermarkPicture {
   readonly charts: Readonly<Record<string, LineChart | GanttChart>>;
   readonly figures: Readonly<Record<string, Figure>>;
   readonly lagHolds: boolean;

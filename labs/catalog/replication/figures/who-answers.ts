@@ -32,7 +32,7 @@ interface Answers {
   readonly near: string;
 }
 
-export interface WhoAnswers {
+interface WhoAnswers {
   readonly table: Table;
   readonly figures: Readonly<Record<string, Figure>>;
   readonly isConfirmed: boolean;

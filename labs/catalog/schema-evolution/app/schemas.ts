@@ -6,7 +6,7 @@ export interface Field {
   readonly default?: unknown;
 }
 
-export interface Order {
+interface Order {
   readonly amount: number;
   readonly discount?: number;
   readonly rebate?: number | null;

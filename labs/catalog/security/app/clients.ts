@@ -2,7 +2,7 @@
 
 export type Settings = Readonly<Record<string, string>>;
 
-export const scram = (user: string, password: string): Settings => ({
+const scram = (user: string, password: string): Settings => ({
   'sasl.mechanism': 'SCRAM-SHA-512',
   'sasl.username': user,
   'sasl.password': password,

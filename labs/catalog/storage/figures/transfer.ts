@@ -48,7 +48,7 @@ interface Side {
   readonly cpus: number[];
 }
 
-export interface TransferFigures {
+interface TransferFigures {
   readonly figures: Record<string, Figure>;
   readonly tables: Record<string, Table>;
   /** Why the CPU time of sendfile and of copying was not compared. The `fetch.cpu` measurements are then missing. */

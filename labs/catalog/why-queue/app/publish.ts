@@ -7,7 +7,7 @@ export const ORDERS = 'orders';
 export const HALF = 'orders-half';
 const POLL_MS = 100;
 
-export interface Database {
+interface Database {
   /** Inserts the order, and with `outbox` its event too, in one transaction. */
   commit(order: string, also?: { readonly outbox: true }): Promise<void>;
   /** The state of the order's transaction. That of a crashed process has been rolled back. */
@@ -68,7 +68,7 @@ export async function commitOnly({ database }: Publisher, order: string): Promis
 }
 
 /** The position in the database's log that a connector has stored. */
-export interface SourceOffset {
+interface SourceOffset {
   load(): number;
   save(position: number): Promise<void>;
 }
@@ -93,7 +93,7 @@ export async function withHalfMessage({ database, publish }: Publisher, order: s
 /** Tells the broker that the local transaction has committed. */
 export type Confirm = (order: string) => Promise<void>;
 
-export interface HalfMessages extends Publisher {
+interface HalfMessages extends Publisher {
   readonly consumer: ConsumerDriver;
   /** Waits a short time for the producer's confirmation. */
   readonly isConfirmed: (order: string) => Promise<boolean>;

@@ -22,7 +22,7 @@ export function buildRabbitmqPrograms(language: Language): Promise<Launcher | Mi
   return buildPrograms(language === 'spring' ? import.meta.dirname : DEFAULTS, language, SPRING_SOURCES);
 }
 
-export interface Setup {
+interface Setup {
   readonly client: RabbitmqClient;
   readonly role: Role;
   readonly launcher: Launcher;

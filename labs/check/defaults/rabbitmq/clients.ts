@@ -3,7 +3,7 @@ import type { Language } from '../../harness/programs.ts';
 import type { FaultKind } from '../../service/plan/fault.ts';
 import { installed, pinned, type Role } from '../clients.ts';
 
-export interface Column {
+interface Column {
   readonly title: string;
   readonly faults: readonly FaultKind[];
 }

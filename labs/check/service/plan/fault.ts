@@ -6,9 +6,6 @@ import type { CallEvent } from '../judge/failed-calls.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 
 export type { FaultKind } from '../faults/list.ts';
-export { BUSY_COMMIT, TIMED } from '../faults/plugin.ts';
-export { COMMIT_APIS } from '../rig/conversation.ts';
-export { ACKNOWLEDGED } from '../sources/source.ts';
 
 export type Fault = Scenario;
 

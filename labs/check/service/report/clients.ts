@@ -2,7 +2,7 @@
 import { BROKERS } from '../brokers/list.ts';
 import { frameworkNamed, frameworkWith, transportOf } from '../frameworks/list.ts';
 
-export interface Client {
+interface Client {
   /** The name by which advice is selected. */
   readonly name: string;
   /** The name, with the version if the client sent one. */

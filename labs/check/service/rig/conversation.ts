@@ -100,7 +100,7 @@ export interface Outage {
 }
 
 /** What the service revealed about itself. */
-export interface Traits {
+interface Traits {
   readonly clientNames: Set<string>;
   readonly groups: Set<string>;
   readonly requestedTopics: Set<string>;

@@ -7,10 +7,6 @@ const HTTP_REQUEST = /^([A-Z]{3,7} [^\s?]+)\S* HTTP\/1\.[01]\r\n/;
 const SQL =
   /(?:INSERT|UPDATE|DELETE|SELECT|MERGE|WITH|CALL)\s[\t\n\r -~]+|(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK)\b/gi;
 
-export function isHttp(request: string): boolean {
-  return HTTP_REQUEST.test(request);
-}
-
 /** Empty for a binary request, such as the execution of a prepared statement. Headers and query strings are left out. */
 export function requestLabel(request: string, mask: (text: string) => string = String): string {
   const start = request.slice(0, 2000);

@@ -34,8 +34,6 @@ import { firstSizeOf, giveBatch, start } from './start.ts';
 import { noteEarlyOutputs } from './traffic.ts';
 import { awaitMessages, type Settled } from './wait.ts';
 
-export { isWork };
-
 const TIMED_SIZE_MAX = 400;
 
 /** @throws CheckSetupError */

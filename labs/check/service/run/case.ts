@@ -36,7 +36,7 @@ export function judged(
 }
 
 /** @throws OverflowError if the history is incomplete. */
-export function historyOf(rig: Rig, messages: readonly Message[], { reads = [], readings }: Settled): History {
+function historyOf(rig: Rig, messages: readonly Message[], { reads = [], readings }: Settled): History {
   if (rig.conversation.overflow !== null) throw new OverflowError(rig.conversation.overflow);
   return [...rig.conversation.history, ...reads, readOf(rig, messages, readings)];
 }
@@ -69,7 +69,7 @@ export function promisesUnder(fault: Fault, search: Search): Promises {
   return { ...promisesOf(search.rig), ...acceptedUnder(fault, search) };
 }
 
-export function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent {
+function scenarioFor(search: Search, fault: Fault): Event & ScenarioEvent {
   const { rig, feed, profile } = search;
   const { traits, broker, wire } = rig.conversation;
   const strayCommits = isIgnored(NO_COMMIT, rig.settings) ? undefined : rig.conversation.offsets.strayCommits;

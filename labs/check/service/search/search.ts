@@ -53,8 +53,6 @@ import type { Confirmed } from './repeat.ts';
 import { whereabouts } from './time-limit.ts';
 import { UnaccountedNews } from './unaccounted.ts';
 
-export type { Attempted };
-
 export class FaultSearch implements Search {
   readonly jobs: readonly Job[];
   /** These three are those of the first job, whose run without faults gives the scenarios. */

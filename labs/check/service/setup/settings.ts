@@ -12,7 +12,7 @@ import { allowedIn } from '../isolation/allowed.ts';
 import type { ServiceCheck, StepOptions, TopicOptions } from '../options.ts';
 import type { BrokerDefinition } from '../rig/broker.ts';
 import { uses } from '../rig/environment.ts';
-import { expectationsOf, GUARANTEES } from '../rig/expectations.ts';
+import { expectationsOf } from '../rig/expectations.ts';
 import type { Service, Settings, Step } from '../rig/setup.ts';
 import { fixedName, stubNamesOf } from '../rig/stub-names.ts';
 import { parseDependency } from '../stores/address.ts';
@@ -33,8 +33,6 @@ import { checkInteger, checkTypes, checkValues, fail } from './option-types.ts';
 import { serviceName } from './service-name.ts';
 
 export type { Settings };
-
-export { GUARANTEES };
 
 const VARIABLE = /^[A-Za-z_][\w.]*$/;
 const ID = /\{(id|uuid|n)\}/;

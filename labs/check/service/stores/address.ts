@@ -49,7 +49,7 @@ const LOOPBACK = '127.0.0.1';
 const HOST = String.raw`(?:\[[\da-f:.]+\]|[\w.-]+)`;
 const HOSTS = String.raw`${HOST}(?::\d+)?(?:,${HOST}(?::\d+)?)*`;
 /** The stores, and what mqlab proxies without reading it. */
-export const PRODUCTS: readonly Product[] = [
+const PRODUCTS: readonly Product[] = [
   ...SERVERS,
   {
     ...{ name: 'sqlserver', port: 1433, schemes: /sqlserver|mssql/ },

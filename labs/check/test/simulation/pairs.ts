@@ -12,7 +12,7 @@ import { charge, chargeAgain, consuming, forwarding, invoice, ordersIn, retry, s
 import { type Script, SEND } from './script.ts';
 import { SqlError } from './store/database.ts';
 
-export interface Pair {
+interface Pair {
   /** What the buggy script does wrong. */
   readonly bug: string;
   readonly finds: ViolationKind;

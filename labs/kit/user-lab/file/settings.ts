@@ -15,7 +15,7 @@ import * as v from 'valibot';
 const CLIENT = 'request.timeout.ms retry.backoff.ms retry.backoff.max.ms metadata.max.age.ms';
 const words = (text: string): string[] => text.split(/\s+/);
 
-export type Scope = keyof typeof SETTINGS;
+type Scope = keyof typeof SETTINGS;
 export const SETTINGS = {
   producer: words(`acks enable.idempotence retries max.in.flight.requests.per.connection linger.ms batch.size
     buffer.memory max.block.ms max.request.size delivery.timeout.ms compression.type partitioner.class

@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { parse } from 'acorn';
 import { lastNames, transform } from './sucrase.ts';
 
-export interface SyntaxProblem {
+interface SyntaxProblem {
   readonly line: number;
   readonly message: string;
 }

@@ -15,7 +15,7 @@ const OFFSETS_TOPIC = '__consumer_offsets';
 /** Compaction moves no offset, so a compacted log is read again this often. */
 const COMPACTED_MS = 1000;
 
-export interface StoredRecord {
+interface StoredRecord {
   readonly value: string;
   readonly offset: number;
   readonly leaderEpoch: number;

@@ -27,7 +27,7 @@ const WRITES = /^(Produce|OffsetCommit|JoinGroup|InitProducerId|Add\w+ToTxn|TxnO
 const DROPS: readonly LabFault[] = ['lost-response', 'kill-broker', 'power-loss'];
 const POINTS_MAX = 50_000;
 
-export interface FaultTargets {
+interface FaultTargets {
   readonly members: Members;
   readonly topics: Topics;
   readonly consumersOf: (topic: string) => readonly string[];

@@ -46,7 +46,7 @@ export interface ClientTraffic extends Pick<Network, 'connect'> {
 }
 
 /** What the supervisor does for one process. */
-export interface Supervision {
+interface Supervision {
   readonly isPaused: () => boolean;
   readonly traffic: () => ClientTraffic;
 }

@@ -69,7 +69,7 @@ export function idIn({ key, value, headers = {} }: Content, json = jsonIn(value)
 }
 
 /** Converts a record of a topic to mqlab's form. */
-export function identified(record: PolledRecord): PolledRecord {
+function identified(record: PolledRecord): PolledRecord {
   const json = jsonIn(record.value);
   const id = idIn(record, json);
   const { id: _, ...ofTombstone } = record.headers ?? {};

@@ -16,7 +16,7 @@ import type { WorkerData, WorkerReply } from './worker.ts';
 /** One simulated run usually takes a few hundredths of a second. */
 const RUN_MS_MAX = 60_000;
 
-export interface PoolSettings {
+interface PoolSettings {
   readonly path: string;
   readonly parameters: ParameterValues;
   readonly input?: readonly InputRecord[];

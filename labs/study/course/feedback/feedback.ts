@@ -17,7 +17,7 @@ import { isFault, type Story, storyOf } from './story.ts';
 import { CLIENTS, DISK, tell } from './story-words.ts';
 import { COURSE_WORDS } from './words.ts';
 
-export interface FailureSummary {
+interface FailureSummary {
   readonly stage: number;
   readonly kind: Failure['kind'];
   readonly message: string;

@@ -6,7 +6,7 @@ import { namesText, quoted, type Words } from './finding-words.ts';
 export const CLIENTS = 'clients';
 export const DISK = 'disk';
 
-export interface Told extends Words {
+interface Told extends Words {
   readonly label: string | Words;
   /** A node, `CLIENTS`, or '' for the whole cluster. */
   readonly from: string;

@@ -3,7 +3,7 @@ import type { FileImage, Happening } from '../sim/timeline.ts';
 
 type Kind = Happening['kind'];
 /** A happening, and its position in the timeline. */
-export type Event<K extends Kind = Kind> = Happening & { readonly kind: K; readonly at: number };
+type Event<K extends Kind = Kind> = Happening & { readonly kind: K; readonly at: number };
 
 interface Filter {
   readonly node?: string;

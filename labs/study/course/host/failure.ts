@@ -17,7 +17,7 @@ const EXPECTED = {
   node: { en: 'the name of a node', zh: '节点名' },
 };
 
-export type Cause =
+type Cause =
   | { readonly kind: 'exit'; readonly status: string }
   | { readonly kind: 'hang'; readonly seconds: number; readonly unfinished: string }
   | { readonly kind: 'flood'; readonly line: string }

@@ -9,7 +9,7 @@ import { ProgramFailure } from './failure.ts';
 import type { Channel } from './program.ts';
 import { type Command, type Notice, parseReply, type Reply, type Request } from './protocol.ts';
 
-export interface MachineOptions {
+interface MachineOptions {
   readonly channel: Channel;
   readonly clock: Clock;
   readonly disk: Disk;

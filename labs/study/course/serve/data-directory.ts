@@ -20,7 +20,7 @@ interface Settings {
   readonly retention: number;
 }
 
-export interface DataDirectory {
+interface DataDirectory {
   readonly disk: string;
   readonly kafka: string;
   readonly lock: FileLock;

@@ -14,7 +14,7 @@ import { MESSAGES } from './messages.ts';
 const GENERATIONS_MAX = 32;
 const GROUPS_MAX = 10_000;
 
-export interface Generation {
+interface Generation {
   /** Kafka's, or -1 for commits from outside the group. */
   readonly id: number;
   joined?: Promise<Success<'join'> | number>;

@@ -22,7 +22,7 @@ export interface Backend {
   readonly report: Report;
 }
 
-export interface Slice {
+interface Slice {
   readonly records: readonly RecordContent[];
   readonly start: number;
   readonly end: number;

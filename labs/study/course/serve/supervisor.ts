@@ -13,7 +13,7 @@ import { type Launch, Program } from '../host/program.ts';
 import type { Reply, Request } from '../host/protocol.ts';
 import { MESSAGES, type Message, type Report, ServeFailure } from './messages.ts';
 
-export interface SupervisorOptions {
+interface SupervisorOptions {
   readonly launch: Launch;
   readonly clock: Clock;
   readonly disk: Disk;

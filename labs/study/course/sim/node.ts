@@ -35,7 +35,7 @@ interface Links {
 }
 
 /** Counts since the start of the incarnation. */
-export class Meter {
+class Meter {
   fsyncs = 0;
   readBytes = 0;
   appendedBytes = 0;

@@ -10,7 +10,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { forOwnUser } from '@mqlab/core/ports/real/own-user.ts';
 import { protocol } from '../../../check/service/stores/redis/decoder.ts';
 
-export interface Account {
+interface Account {
   readonly host: string;
   readonly port: number;
   readonly user: string;

@@ -18,7 +18,7 @@ const PLENTY = 1000;
 /** By prefix. A fault gets only its rig, and finds the shop through the rig's environment. */
 const SHOPS = new Map<string, Shop>();
 
-export interface Shop {
+interface Shop {
   readonly prefix: string;
   offer(item: string, total: number): Promise<void>;
   stocksOf(items: readonly string[]): Promise<(string | null)[]>;

@@ -41,7 +41,7 @@ export interface StoryRequest {
   readonly moment?: number;
 }
 
-export type PlayedStep = NarratedStep & { readonly scene: StoryScene };
+type PlayedStep = NarratedStep & { readonly scene: StoryScene };
 export type PlayedStory = Omit<Narration, 'steps'> & {
   readonly steps: readonly PlayedStep[];
   /** The scene of the outcome. */
@@ -59,7 +59,7 @@ export function replay(token: string, loadLab: LoadLab): Promise<PlanRun> {
 }
 
 /** The story has no steps, because the fault occurred before its records were sent. */
-export class EmptyStoryError extends Error {
+class EmptyStoryError extends Error {
   constructor() {
     super('The run has no steps for the records of this story');
     this.name = 'EmptyStoryError';

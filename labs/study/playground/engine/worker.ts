@@ -9,20 +9,20 @@ import type { Lab } from '../../../kit/lab.ts';
 import type { Receive } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 
-export interface Start {
+interface Start {
   readonly program: string;
   /** File contents by their path in the checkout. */
   readonly files: Readonly<Record<string, Uint8Array>>;
 }
 
-export type WorkerMessage<Answer> = { readonly ready: true } | { readonly answer: Answer } | { readonly error: string };
+type WorkerMessage<Answer> = { readonly ready: true } | { readonly answer: Answer } | { readonly error: string };
 
 interface WorkerScope {
   onmessage: ((event: { readonly data: unknown }) => void) | null;
   postMessage(message: WorkerMessage<unknown>): void;
 }
 
-export type LabModules = Readonly<Record<string, () => Promise<{ readonly lab: Lab }>>>;
+type LabModules = Readonly<Record<string, () => Promise<{ readonly lab: Lab }>>>;
 
 export function work(labs: LabModules): void {
   const scope = globalThis as unknown as WorkerScope;

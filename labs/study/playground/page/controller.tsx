@@ -9,7 +9,7 @@ import { TOUR } from '../tour.ts';
 import { type Control, PlayView } from './play-view.tsx';
 import { Playback } from './playback.ts';
 
-export type Host = {
+type Host = {
   readonly post: (request: PlayRequest) => void;
   /** `script` says whether the tour or a challenge's solution issues the commands. */
   readonly onSnapshot: (snapshot: PlaySnapshot, script: 'tour' | 'demo' | null) => void;

@@ -7,7 +7,7 @@ import { type Command, KEY_CHARACTERS_MAX, SETTING_VALUES } from '../plan.ts';
 import type { PlaySettings, PlaySnapshot } from '../snapshot.ts';
 import { useWords, type Words } from './words.ts';
 
-export type Controls = {
+type Controls = {
   readonly run: (command: Command) => void;
   /** Sends orders with the key that the reader has entered. */
   readonly send: (count: number) => void;

@@ -13,7 +13,7 @@ import { launchFlights } from './flights.ts';
 /** `fast` advances in real time. */
 export type Mode = 'paused' | 'play' | 'fast';
 
-export type PlaybackHost = {
+type PlaybackHost = {
   readonly post: (request: PlayRequest) => void;
   readonly render: () => void;
   readonly diagram: () => Element | null | undefined;

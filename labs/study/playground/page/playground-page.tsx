@@ -14,7 +14,7 @@ import { Controller } from './controller.tsx';
 import type { Engine } from './engine.ts';
 import { wordsOf } from './words.ts';
 
-export type PlaygroundHost = {
+type PlaygroundHost = {
   /** One section per language. */
   readonly sections: readonly HTMLElement[];
   readonly engine: Engine;

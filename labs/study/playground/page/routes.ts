@@ -3,7 +3,7 @@
  * same code serves the wide layout and the stacked one. Coordinates are pixels from the diagram's top left corner.
  */
 export type Point = readonly [x: number, y: number];
-export type LinkKind = 'produce' | 'replicate' | 'fetch' | 'write';
+type LinkKind = 'produce' | 'replicate' | 'fetch' | 'write';
 /** `from` and `to` are the `data-box` names of the ends. */
 export type Link = { readonly kind: LinkKind; readonly from: string; readonly to: string };
 

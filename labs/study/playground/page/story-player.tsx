@@ -19,7 +19,7 @@ import { animateStep, StorySceneView } from './story-scene.tsx';
 import { wordsOf } from './words.ts';
 
 /** The static page's player of one story. `reload` rereads the list of steps and goes to a step. */
-export type Stepper = { readonly story: HTMLElement; reload(step: number): void };
+type Stepper = { readonly story: HTMLElement; reload(step: number): void };
 
 /** One worker that runs all stories of the page. */
 export class StoryRunner {

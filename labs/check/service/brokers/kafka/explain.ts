@@ -4,7 +4,7 @@ import type { Message } from '../../rig/messages.ts';
 import type { Problem } from '../../symptom.ts';
 
 /** Whether the service's first fetch left out the messages that were already there. */
-export function isSkippingBacklog({ latest, conversation }: RigView): boolean {
+function isSkippingBacklog({ latest, conversation }: RigView): boolean {
   return conversation.firstDeliveryAtMs === null && [...latest!.positions.values()].some((offset) => offset > 0);
 }
 

@@ -14,7 +14,7 @@ import type { Message } from '../../rig/messages.ts';
 import { type CommitRequest, offsetsIn, type ProduceRequest, producedIn } from './bodies.ts';
 import { forBroker } from './shifted-offsets.ts';
 
-export const RETRIABLE_ERRORS = { Produce: 'NOT_ENOUGH_REPLICAS', commit: 'COORDINATOR_LOAD_IN_PROGRESS' } as const;
+const RETRIABLE_ERRORS = { Produce: 'NOT_ENOUGH_REPLICAS', commit: 'COORDINATOR_LOAD_IN_PROGRESS' } as const;
 
 /** The requests that only a coordinator serves. */
 const COORDINATOR_APIS =

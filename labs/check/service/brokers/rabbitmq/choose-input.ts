@@ -13,7 +13,7 @@ interface InputOptions {
   readonly task?: string | undefined;
 }
 
-export interface Input {
+interface Input {
   readonly route: Route;
   /** The consumed queues that the route reaches. */
   readonly queues: readonly string[];

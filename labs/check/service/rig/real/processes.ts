@@ -22,8 +22,6 @@ import { Origins } from './origins.ts';
 const CLOCK_TICK_MS = 10;
 const OUTPUT_CHARACTERS_MAX = 64 * 1024 * 1024;
 
-export type { CommandResult };
-
 export class Processes implements machine.Processes {
   readonly hasShell = platformHas('posix-shell');
   readonly #cwd: string;

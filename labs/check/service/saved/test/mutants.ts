@@ -8,7 +8,7 @@ type Parent = Record<string | number, unknown>;
 export const REMOVALS = ['remove', 'empty'];
 export const REPLACEMENTS = ['null', '"x"', '-1', '1e308', 'true', '[]', '{}', '[null]', '[[[]]]', '{"type":"x"}'];
 
-export function pathsOf(value: unknown, path: Path = []): Path[] {
+function pathsOf(value: unknown, path: Path = []): Path[] {
   if (value === null || typeof value !== 'object') return [];
   return Object.entries(value).flatMap(([key, each]) => {
     const own = [...path, Array.isArray(value) ? Number(key) : key];

@@ -7,7 +7,7 @@ import type { Instance } from './work.ts';
 const TIMEOUT_MS = 200;
 
 /** Stores the same rows as the rule does. */
-export function reject({ service, stage, names }: Instance, orders: readonly Order[]): Promise<void> {
+function reject({ service, stage, names }: Instance, orders: readonly Order[]): Promise<void> {
   return service.db.transaction(async (sql) => {
     for (const { id, amount } of orders) {
       const row = { amount, status: 'REJECTED', created_at: new Date(service.wall()).toISOString() };

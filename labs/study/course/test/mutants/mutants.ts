@@ -7,7 +7,7 @@ import { sourcesOf } from '../../sources.ts';
 import { STAGES } from '../../workspace.ts';
 import { type Attempt, type Edit, withGrader } from '../attempt.ts';
 
-export interface Mutant {
+interface Mutant {
   /** Such as `5 log.cjs roll: this.flush(); => ;`. It has no line number, so most edits of a solution keep it. */
   readonly name: string;
   readonly stage: number;

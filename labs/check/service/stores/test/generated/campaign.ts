@@ -3,7 +3,7 @@ import { type Case, casesOf, type StoreKind } from './cases.ts';
 import type { Servers } from './servers.ts';
 import { isWrong, type Outcome, verdictOf } from './verdict.ts';
 
-export interface Result extends Outcome {
+interface Result extends Outcome {
   readonly it: Case;
   readonly isWrong: boolean;
   readonly text: string;
