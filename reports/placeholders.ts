@@ -57,7 +57,7 @@ export function entryOf<T>(entries: Readonly<Record<string, T>> | undefined, kin
   throw new PlaceholderError(`no ${kind} named "${name}"; allowed: ${Object.keys(entries ?? {}).join(', ') || 'none'}`);
 }
 
-export function claimsOf(run: LabRunData): Record<string, string> {
+function claimsOf(run: LabRunData): Record<string, string> {
   return Object.fromEntries(run.claims.map(({ id, text }) => [id, text]));
 }
 

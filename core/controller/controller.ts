@@ -19,14 +19,7 @@ import {
   type TokenSettings,
   type TokenToCreate,
 } from './delegation-tokens.ts';
-import {
-  type AssignedDirectories,
-  assignDirectories,
-  assignReplicasToDirs,
-  type DirectoriesToAssign,
-  failDirectory,
-  type ReplicaPlacement,
-} from './directory-decisions.ts';
+import { type AssignedDirectories, assignReplicasToDirs, type DirectoriesToAssign } from './directory-decisions.ts';
 import {
   balanceLeaders,
   type ElectedTopic,
@@ -292,16 +285,6 @@ export class Controller {
       this.commit(() => assignReplicasToDirs(this.image, this.uncleanAllowed, request)),
       ({ errorCode }) => ({ errorCode, directories: [] }),
     );
-  }
-
-  /** Assigns directories for the broker on this node. */
-  async assignDirectories(brokerId: number, placements: readonly ReplicaPlacement[]): Promise<void> {
-    await this.commit(() => assignDirectories(this.image, this.uncleanAllowed, brokerId, placements));
-  }
-
-  /** Called when a log directory of the broker has failed. */
-  directoryFailed(brokerId: number, directoryId: string): Promise<void> {
-    return this.commit(() => failDirectory(this.image, this.uncleanAllowed, brokerId, directoryId));
   }
 
   createTopics(

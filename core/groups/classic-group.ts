@@ -69,7 +69,6 @@ export interface Member {
 export class ClassicGroup {
   readonly groupId: string;
   state: GroupState = 'Empty';
-  previousState: GroupState = 'Empty';
   /** When the group entered its state, in wall-clock ms, or −1 in old logs. Offset retention is measured from it. */
   stateTimestampMs: number;
   protocolType: string | null = null;
@@ -95,7 +94,6 @@ export class ClassicGroup {
   }
 
   transition(state: GroupState, wallNow: number): void {
-    this.previousState = this.state;
     this.state = state;
     this.stateTimestampMs = wallNow;
   }

@@ -209,11 +209,6 @@ export class ProducerState {
     this.verifications.removeExpired(nowMs, expirationMs);
   }
 
-  /** The number of open transactions. */
-  get openCount(): number {
-    return this.openTransactions.size;
-  }
-
   private clear(): void {
     this.entries.clear();
     this.openTransactions.clear();

@@ -67,11 +67,6 @@ export class RecordBatchBuilder {
     return this.position;
   }
 
-  /** The largest timestamp appended, −1 when there is none. */
-  get timestampMax(): number {
-    return this.maxTimestamp;
-  }
-
   /** Appends unless the batch would grow beyond `bytesMax`; the first record always fits. */
   tryAppend(
     timestamp: number,

@@ -128,10 +128,6 @@ export class RecordCursor {
     return this.keyBytes >= 0;
   }
 
-  get hasValue(): boolean {
-    return this.valueBytes >= 0;
-  }
-
   get key(): Buffer | null {
     if (this.keyBytes < 0) return null;
     return this.reader.buffer.subarray(this.keyPosition, this.keyPosition + this.keyBytes);

@@ -45,11 +45,6 @@ export class ReplicaFetchers {
     for (const partition of [...this.byPartition.keys()]) this.follow(partition);
   }
 
-  /** Why fetching a partition is stopped until the next leader epoch, or null. */
-  stoppedBy(partition: Partition): string | null {
-    return this.byPartition.get(partition)?.stoppedBy(partition) ?? null;
-  }
-
   /** The largest lag of a followed partition, in committed records. */
   get maxLag(): number {
     let lag = 0;

@@ -11,7 +11,6 @@ import type {
   StateToRead,
   StateToWrite,
 } from './persister.ts';
-import type { ShareKey } from './records.ts';
 import { ShareShard, type ShareStateLog, textOf } from './share-shard.ts';
 import {
   answered,
@@ -102,11 +101,6 @@ export class ShareCoordinator implements SharePersister {
   /** The state partition for a FindCoordinator key, "group:topicId:partition". */
   partitionOf(key: string): number {
     return groupPartition(key, this.parts.config.statePartitions());
-  }
-
-  /** Whether this broker coordinates the share partition, and has loaded it. */
-  coordinates(key: ShareKey): boolean {
-    return typeof this.shards.find(this.partitionOf(textOf(key))) !== 'number';
   }
 
   async topicDeleted(topicId: string): Promise<void> {

@@ -70,10 +70,6 @@ export class Invariants {
     }));
   }
 
-  committedEnd(partition: number): number {
-    return this.histories[partition]!.committedEnd;
-  }
-
   /** Call after every event. It is cheap if nothing changed. */
   check(brokers: Iterable<TestBroker>): void {
     let hasAdvanced = false;

@@ -179,7 +179,6 @@ type Frame = {
   readonly source: string;
   readonly legend: readonly LegendEntry[];
   readonly marks?: readonly AxisMark[];
-  readonly markUnit?: string;
   readonly width?: number;
   readonly bodyHeight: number;
   /** Its origin is at the left edge of the frame, below the legend. */

@@ -81,10 +81,6 @@ export class BrokerLifecycle {
     return this.epoch;
   }
 
-  get isFenced(): boolean {
-    return this.fenced;
-  }
-
   /**
    * Resolves with the broker epoch. Rejects with RegistrationError if the cluster rejects this broker or no controller
    * responds in time.

@@ -174,13 +174,6 @@ export class SimNetwork {
     return () => this.#interceptors.delete(interceptor);
   }
 
-  /** Open connections between two hosts, from either side. */
-  connectionCount(a: string, b: string): number {
-    let count = 0;
-    for (const end of this.#ends) if (end.link.from === a && end.link.to === b && end.isOpen) count += 1;
-    return count;
-  }
-
   // The remaining methods are for processes and connections.
 
   addHost(name: string): void {

@@ -12,7 +12,7 @@ import { parseReplayToken } from './replay-token.ts';
 import { runLab } from './run-lab.ts';
 import { runPlan } from './run-plan.ts';
 import { runScenario, type ScenarioSettings } from './run-scenario.ts';
-import { planOf, searchCounterexample, seedOf, shrink } from './search.ts';
+import { planOf, seedOf, shrink } from './search.ts';
 
 const module = new URL('../test/toy-lab.ts', import.meta.url).href;
 const input = [{ key: 'k', value: '{}' }];
@@ -156,17 +156,6 @@ test('runCampaign() runs one batch of eight test cases even if its deadline has 
   };
   const { coverage } = await runCampaign(task, { runs: 100, workers: 1, goals: [], deadline: 0 });
   expect(coverage.runs).toBe(8);
-});
-
-test('searchCounterexample() finds a failing test case and shrinks it to one record and one crash', async () => {
-  const found = await searchCounterexample({
-    arbitrary: before.plan,
-    seed: 1,
-    runs: 60,
-    run: async (plan, seed) =>
-      (await runPlan(before, plan, { target: 'sim', client: 'mqlab', seed, input, options: {} })).outcome,
-  });
-  expect(found!.plan).toMatchObject({ records: [{ key: 0 }], faults: [{ at: { step: 1 } }] });
 });
 
 test('seedOf() gives almost no collisions over 10,000 test cases, and the same seed generates the same test case', () => {

@@ -5,7 +5,6 @@
  * violation, so the seed also determines the counterexample. It is bounded by a number of runs, not by time.
  */
 import fc from 'fast-check';
-import type { RunOutcome } from '../verdict.ts';
 import { smallerPlans } from './smaller-plans.ts';
 
 export const SEED_DEFAULT = 20_260_101;
@@ -92,34 +91,4 @@ export async function shrink<Plan>(options: ShrinkOptions<Plan>): Promise<Shrunk
     }
   }
   return { plan, runs, isBounded: false };
-}
-
-interface Counterexample<Plan> extends Shrunk<Plan> {
-  readonly index: number;
-  readonly planSeed: number;
-}
-
-interface SearchOptions<Plan> {
-  readonly arbitrary: fc.Arbitrary<Plan>;
-  /** `planSeed` is also the seed of the run. Shrunk plans keep it. */
-  readonly run: (plan: Plan, planSeed: number) => Promise<RunOutcome>;
-  readonly seed: number;
-  readonly runs: number;
-  readonly onProgress?: (index: number) => void;
-}
-
-/** Returns the first failing plan of a seed, shrunk, or null if all `runs` plans pass. Single-threaded. */
-export async function searchCounterexample<Plan>(options: SearchOptions<Plan>): Promise<Counterexample<Plan> | null> {
-  for (let index = 0; index < options.runs; index++) {
-    const planSeed = seedOf(options.seed, index);
-    const outcome = await options.run(planOf(options.arbitrary, planSeed), planSeed);
-    options.onProgress?.(index);
-    if (outcome.violations.length === 0) continue;
-    const run = (plan: Plan): Promise<RunOutcome> => options.run(plan, planSeed);
-    const shrunk = await shrink({ arbitrary: options.arbitrary, planSeed, run });
-    if (shrunk === null)
-      throw new Error(`Plan ${index} of seed ${options.seed} did not fail again, so the run is not deterministic`);
-    return { ...shrunk, index, planSeed };
-  }
-  return null;
 }
