@@ -1,5 +1,5 @@
 /** Reduces the recorded checks to what each client did with its defaults. */
-import type { RecordedCheck, RecordedRow } from '../../check/defaults/recorded.ts';
+import type { RecordedCheck, RecordedRow } from './recorded-checks.ts';
 
 /** `no` requires a passed check that forbids the anomaly. */
 export type Outcome = 'yes' | 'no' | 'unknown';

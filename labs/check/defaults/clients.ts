@@ -1,8 +1,8 @@
 // The clients of the table. Each program follows its client's documentation, and SAFE=1 applies the change.
-import { readFileSync } from 'node:fs';
-import type { Language } from '../harness/programs.ts';
 
-export type Role = 'consumer' | 'producer';
+import { readFileSync } from 'node:fs';
+import type { Role } from '../../catalog/client-defaults/recorded-checks.ts';
+import type { Language } from '../harness/programs.ts';
 
 interface Usage {
   /** The calls that the program uses, in Markdown. */

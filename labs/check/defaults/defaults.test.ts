@@ -1,12 +1,13 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import type { RecordedRow } from '../../catalog/client-defaults/recorded-checks.ts';
 import { CLIENTS } from './clients.ts';
 import { readWorkerRows } from './frameworks/recorded.ts';
 import { WORKERS } from './frameworks/workers.ts';
 import { PAGE, renderPage } from './page.ts';
 import { COLUMNS, RABBITMQ_CLIENTS } from './rabbitmq/clients.ts';
 import { readRabbitmqRows } from './rabbitmq/recorded.ts';
-import { type RecordedRow, readRecorded } from './recorded.ts';
+import { readRecorded } from './recorded.ts';
 
 const rows = readRecorded();
 const onRabbitmq = readRabbitmqRows();

@@ -1,14 +1,14 @@
 // Renders the manual page from the recorded checks.
+
+import type { RecordedCheck, RecordedRow, Role } from '../../catalog/client-defaults/recorded-checks.ts';
 import type { ViolationKind } from '../harness/run-check.ts';
 import { kafka } from '../service/brokers/kafka/definition.ts';
 import { FAULTS, type FaultKind, kindsOn } from '../service/faults/list.ts';
 import { policyText } from '../service/report/wording.ts';
-import type { Role } from './clients.ts';
 import { renderWorkers } from './frameworks/page.ts';
 import type { WorkerRow } from './frameworks/recorded.ts';
 import { renderRabbitmq } from './rabbitmq/page.ts';
 import type { RabbitmqRow } from './rabbitmq/recorded.ts';
-import type { RecordedCheck, RecordedRow } from './recorded.ts';
 import { table } from './table.ts';
 
 export const PAGE = new URL('../../docs/client-defaults.md', import.meta.url);

@@ -5,15 +5,16 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import type { Guarantee, RecordedCheck, RecordedRow, Role } from '../../catalog/client-defaults/recorded-checks.ts';
 import { buildPrograms, type Language, type Launcher } from '../harness/programs.ts';
 import { inParallel, POST_ORDER, runCheck } from '../harness/run-check.ts';
-import { CLIENTS, type Client, type Role } from './clients.ts';
+import { CLIENTS, type Client } from './clients.ts';
 import { recordWorker, WORKER_ROWS } from './frameworks/record.ts';
 import { readWorkerRows } from './frameworks/recorded.ts';
 import { PAGE, renderPage } from './page.ts';
 import { RABBITMQ_ROWS, recordRabbitmq } from './rabbitmq/record.ts';
 import { readRabbitmqRows } from './rabbitmq/recorded.ts';
-import { type Guarantee, RECORDED, type RecordedCheck, type RecordedRow, readRecorded } from './recorded.ts';
+import { RECORDED, readRecorded } from './recorded.ts';
 
 /** The table has no column for the faults that only give warnings. */
 const NO_WARNINGS = '--faults=-poison,-tombstone,-add-partition,-denied';

@@ -1,7 +1,6 @@
 // The format of `recorded.json`.
 import { existsSync, readFileSync } from 'node:fs';
-import type { Role } from '../clients.ts';
-import type { RecordedCheck } from '../recorded.ts';
+import type { RecordedCheck, Role } from '../../../catalog/client-defaults/recorded-checks.ts';
 
 /** One run of `mqlab check --expect at-least-once`. */
 export interface RabbitmqCheck {
