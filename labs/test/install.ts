@@ -9,7 +9,7 @@ import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { pythonEnvironment } from '@mqlab/bench/common/toolchains/python.ts';
 import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
 import { CLIENTS } from '@mqlab/core/test/registry/clients.ts';
-import { buildPrograms, type Language } from '../check/harness/programs.ts';
+import { buildPrograms, type Language } from '../check/test/harness/programs.ts';
 import { ARM64, runtimeOf, WINDOWS } from '../package/platforms/test/systems.ts';
 import { EXERCISES, type Language as ExerciseLanguage } from '../study/exercises/catalog.ts';
 import { dependenciesOf } from '../study/exercises/test/submit.ts';
@@ -62,7 +62,7 @@ const LISTS: readonly (readonly Step[])[] = [
     ['the Java test clients', async () => kafkaClasspath()],
     ...['connect', 'questions', 'spring', 'streams'].map((name) => jars(`core/test/frameworks/${name}`)),
     jars('core/testing/examples/spring'),
-    jars('labs/check/defaults/rabbitmq/spring'),
+    jars('labs/check/test/defaults/rabbitmq/spring'),
     corpus('java'),
     corpus('spring'),
     registryClient('java'),
@@ -75,7 +75,7 @@ const LISTS: readonly (readonly Step[])[] = [
     registryClient('go'),
   ],
   [['the Python clients', () => pythonEnvironment(at('core/test/foreign/python/requirements.txt'))], corpus('python')],
-  [['the Python frameworks', () => buildPrograms(at('labs/check/defaults'), 'workers')], exercises('python')],
+  [['the Python frameworks', () => buildPrograms(at('labs/check/test/defaults'), 'workers')], exercises('python')],
   [registryClient('python'), registryClient('node'), exercises('node')],
   [WINDOWS, ARM64].map((each): Step => [`Node.js for ${each.os} on ${each.cpu}`, () => runtimeOf(each)]),
 ];

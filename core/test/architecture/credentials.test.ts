@@ -9,11 +9,11 @@ const OPEN = {
     core/ports/ core/client/canonical-bootstrap.ts core/faults/link/ core/faults/proxy/broker-routes.ts core/testing/
     labs/kit/faults/ labs/kit/targets/life-ports.ts labs/kit/targets/external-proxies.ts`,
   "mqlab's own data": `
-    bench/internal/load/null- bench/internal/micro/ core/broker/ core/cli/metrics/ core/local-cluster/free-ports.ts core/registry/
-    core/sim-replicas/ labs/catalog/ labs/study/exercises/support/ labs/kit/application/ reports/serve.ts`,
+    bench/internal/load/null- bench/internal/micro/ core/broker/ core/cli/metrics/ core/local-cluster/free-ports.ts
+    core/registry/ core/sim-replicas/ labs/catalog/ labs/study/exercises/support/ labs/kit/application/
+    reports/serve.ts`,
   'stubs, and relays whose clients log in themselves': `
-    labs/check/service/isolation/ labs/check/service/rig/ labs/check/test/simulation/
-    labs/check/service/brokers/rabbitmq/namespace/gateway.ts labs/check/defaults/`,
+    labs/check/service/isolation/ labs/check/service/rig/ labs/check/service/brokers/rabbitmq/namespace/gateway.ts`,
 };
 /** Servers that get their guard from another module, which must then use one. */
 const GUARDED_BY: Readonly<Record<string, string>> = {

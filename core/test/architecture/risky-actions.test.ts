@@ -54,9 +54,10 @@ const RULES: readonly Rule[] = [
       "the user's cluster goes to ClusterResources, and mqlab's own does not": `
         bench/engine/reservation.ts labs/check/service/brokers/kafka/cluster.ts`,
       'a broker that mqlab has started': `
-        bench/capacity/cpu/ bench/capacity/validation/ bench/internal/compare/ bench/internal/cores/ bench/internal/hot-path/ bench/internal/peers/
-        bench/internal/scale/many-partitions.ts core/cli/broker/start-topics.ts
-        core/sim-cluster/ core/testing/start-topics.ts labs/study/exercises/backlog/solution/ labs/study/playground/`,
+        bench/capacity/cpu/ bench/capacity/validation/ bench/internal/compare/ bench/internal/cores/
+        bench/internal/hot-path/ bench/internal/peers/ bench/internal/scale/many-partitions.ts
+        core/cli/broker/start-topics.ts core/sim-cluster/ core/testing/start-topics.ts
+        labs/study/exercises/backlog/solution/ labs/study/playground/`,
     },
     flagged: ['await admin.createTopics([topic]);', 'calls.atController(CreateTopics, body)', 'resources.keep();'],
     accepted: ['await resources.createTopics([topic]);', 'await this.resources.createTopics([topic]);'],
@@ -79,8 +80,6 @@ const RULES: readonly Rule[] = [
         core/cli/broker/zookeeper-peers.ts core/cli/mqlab.js core/testing/test-process.ts
         labs/kit/targets/node-hosts.ts labs/package/start-image/code-directory.ts`,
       'unlinks the file as soon as it is open': 'bench/common/broker-kill/node-command.ts',
-      "a maintainer's script, whose logs must stay": 'labs/check/defaults/',
-      'inside a scratch directory': 'labs/check/harness/rabbitmq.ts',
     },
     flagged: ["mkdtempSync(join(base, 'x-'))", "join(os.tmpdir(), 'mqlab-x')", "mkdirSync('/tmp/mqlab')"],
     accepted: ["scratchDirectory('x')"],
@@ -97,8 +96,7 @@ const RULES: readonly Rule[] = [
         'bench/internal/load/page-cache.ts core/ports/real/listing.ts labs/check/service/isolation/routes.ts',
       'is meant to outlive mqlab': `
         bench/internal/peers/kafka/kafka-cluster.ts core/cli/broker/daemon.ts bench/common/broker-kill/node-command.ts`,
-      'is the mqlab command itself':
-        'core/cli/mqlab.js labs/check/harness/run-check.ts labs/package/first-run/child.js',
+      'is the mqlab command itself': 'core/cli/mqlab.js labs/package/first-run/child.js',
     },
     flagged: [
       "import { spawn } from 'node:child_process'; spawn(server, args);",

@@ -9,25 +9,26 @@ const ALLOWED = {
   'the readers': 'core/ports/real/user-files.ts reports/existing-files.ts',
   'streams and stores, which stay outside the heap': 'reports/serve.ts labs/check/service/stores/sqlite/',
   '/proc, and descriptors': `
-    bench/internal/hot-path/start.ts bench/internal/load/memory-reserve.ts bench/common/measure/process-usage.ts core/cli/kit/npx-end.ts
-    core/ports/real/late-close.ts core/ports/real/platform.ts core/ports/real/rename.ts core/ports/real/spare-handles.ts
-    core/testing/test-node.ts labs/check/service/discovery/connections.ts labs/check/service/rig/real/processes.ts
-    labs/check/service/isolation/refusals.ts core/addons/addons.ts bench/engine/local/link-usage.ts
-    core/ports/real/own-user.ts`,
+    bench/internal/hot-path/start.ts bench/internal/load/memory-reserve.ts bench/common/measure/process-usage.ts
+    core/cli/kit/npx-end.ts core/ports/real/late-close.ts core/ports/real/platform.ts core/ports/real/rename.ts
+    core/ports/real/spare-handles.ts core/testing/test-node.ts labs/check/service/discovery/connections.ts
+    labs/check/service/rig/real/processes.ts labs/check/service/isolation/refusals.ts core/addons/addons.ts
+    bench/engine/local/link-usage.ts core/ports/real/own-user.ts`,
   'what mqlab and its servers have written': `
-    bench/internal/compare/tools/ bench/internal/goals/parts/failover.ts bench/internal/load/page-cache.ts bench/internal/peers/ bench/common/toolchains/
-    bench/common/cleanup/journal.ts core/cli/broker/daemon.ts
+    bench/internal/compare/tools/ bench/internal/goals/parts/failover.ts bench/internal/load/page-cache.ts
+    bench/internal/peers/ bench/common/toolchains/ bench/common/cleanup/journal.ts core/cli/broker/daemon.ts
     core/local-cluster/cluster-layout.ts core/local-cluster/cluster-security.ts core/ports/real/file-lock.ts
-    core/ports/real/files.ts core/ports/real/scratch-directory.ts core/registry/journal.ts labs/catalog/ labs/check/harness/
+    core/ports/real/files.ts core/ports/real/scratch-directory.ts core/registry/journal.ts labs/catalog/
     labs/check/service/stores/existing/own-entries.ts labs/cli/check-seal.ts labs/kit/targets/local-disk.ts
     bench/common/broker-kill/node-command.ts`,
   "mqlab's own sources and content": `
-    bench/capacity/cpu/limit/record.ts bench/internal/micro/micro.ts bench/internal/scale/run-scale.ts core/cli/image-code.ts
-    core/cli/kit/release.ts core/cli/mqlab.js core/cli/start-image.ts core/faults/control/routes.ts labs/check/defaults/
-    labs/check/service/report/background.ts labs/cli/check-schema.ts labs/cli/record/ labs/console/page-files.ts
-    labs/study/course/sources.ts labs/study/course/workspace.ts labs/study/exercises/projects.ts labs/kit/drivers/versions.ts
-    labs/kit/engine/lab-data.ts labs/kit/engine/recorded-costs.ts labs/kit/mutations/ labs/kit/quoted-code.ts
-    labs/package/ labs/study/playground/engine/ reports/content.ts reports/page/ reports/story/ reports/study/
+    bench/capacity/cpu/limit/record.ts bench/internal/micro/micro.ts bench/internal/scale/run-scale.ts
+    core/cli/image-code.ts core/cli/kit/release.ts core/cli/mqlab.js core/cli/start-image.ts
+    core/faults/control/routes.ts labs/check/service/report/background.ts labs/cli/check-schema.ts labs/cli/record/
+    labs/console/page-files.ts labs/study/course/sources.ts labs/study/course/workspace.ts
+    labs/study/exercises/projects.ts labs/kit/drivers/versions.ts labs/kit/engine/lab-data.ts
+    labs/kit/engine/recorded-costs.ts labs/kit/mutations/ labs/kit/quoted-code.ts labs/package/
+    labs/study/playground/engine/ reports/content.ts reports/page/ reports/story/ reports/study/
     reports/write-sample.ts labs/check/service/secrets/phrasebook.ts core/addons/wasm-file.ts
     reports/charts/plot-cache.ts`,
   "the learner's program": 'labs/study/course/stages/',

@@ -16,17 +16,16 @@ const ALLOWED = {
     'labs/study/course/workspace.ts labs/study/exercises/workspace.ts labs/study/exercises/toolchains.ts',
   "the learner's program": 'labs/study/course/stages/',
   'temporary directories': `
-    bench/common/cleanup/journal.ts bench/capacity/validation/ bench/internal/compare/tools/
-    bench/internal/load/ bench/internal/micro/ bench/internal/peers/ bench/internal/revision/ bench/internal/scale/
-    bench/common/broker-kill/node-command.ts
-    core/cli/broker/ labs/catalog/ labs/check/harness/ labs/check/service/rig/real/machine.ts
+    bench/common/cleanup/journal.ts bench/capacity/validation/ bench/internal/compare/tools/ bench/internal/load/
+    bench/internal/micro/ bench/internal/peers/ bench/internal/revision/ bench/internal/scale/
+    bench/common/broker-kill/node-command.ts core/cli/broker/ labs/catalog/ labs/check/service/rig/real/machine.ts
     labs/check/service/stores/sqlite/copy.ts labs/console/study.ts labs/kit/targets/`,
   "mqlab's caches": `
-    bench/common/toolchains/ core/cli/image-code.ts core/cli/mqlab.js core/cli/start-image labs/check/service/stores/existing/own-entries.ts
-    labs/cli/check-cache.ts labs/cli/check-seal.ts labs/study/playground/engine/ reports/charts/plot-cache.ts`,
+    bench/common/toolchains/ core/cli/image-code.ts core/cli/mqlab.js core/cli/start-image
+    labs/check/service/stores/existing/own-entries.ts labs/cli/check-cache.ts labs/cli/check-seal.ts
+    labs/study/playground/engine/ reports/charts/plot-cache.ts`,
   "the maintainers' scripts, which write into the checkout": `
-    bench/capacity/cpu/ labs/check/defaults/ labs/cli/record/ labs/package/ reports/study/record.ts
-    reports/write-sample.ts`,
+    bench/capacity/cpu/ labs/cli/record/ labs/package/ reports/study/record.ts reports/write-sample.ts`,
 };
 
 const FILE_SYSTEM = /(?:import\s([^;'"]*?)\sfrom\s|\()['"](?:node:)?fs(?:\/promises)?['"]/g;

@@ -1,9 +1,9 @@
 /** Tabulates the recorded outcomes, and counts the failing programs that a change of settings fixed. */
 import type { Figure, Table } from '@mqlab/reports/run-data.ts';
-import data from '../../check/defaults/recorded.json' with { type: 'json' };
 import { judgeMeasured } from '../../kit/figures.ts';
 import type { LabFigures } from '../../kit/lab.ts';
 import { type Anomaly, type ClientOutcomes, type Outcome, outcomesOf } from './outcomes.ts';
+import data from './recorded-checks.json' with { type: 'json' };
 import type { RecordedRow } from './recorded-checks.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';
 

@@ -2,7 +2,7 @@
  * The lab `client-defaults`: whether common Kafka clients lose or duplicate messages with their default settings
  * (C117–C119).
  *
- * It starts no client. It judges the runs of `mqlab check` that are recorded in `labs/check/defaults/`.
+ * It starts no client. It judges the runs of `mqlab check` that `labs/check/test/defaults/` has recorded.
  */
 import type { Lab } from '../../kit/lab.ts';
 import { MEASURED_CLAIMS } from './verdicts.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { QUESTIONS_DIRECTORY } from '@mqlab/reports/content.ts';
 import { type JavaApplication, type JavaProcess, javaApplication, runJava } from '../java-application.ts';
 
-/** These have other class paths. `labs/check/defaults/rabbitmq/` and `labs/catalog/blocking-queue/` run them. */
+/** These have other class paths. `labs/check/test/defaults/rabbitmq/` and `labs/catalog/blocking-queue/` run them. */
 const RUN_ELSEWHERE = /-(?:rabbitmq|blocking-queue)$/;
 const sources = readdirSync(QUESTIONS_DIRECTORY, { withFileTypes: true, recursive: true }).filter(
   ({ name, parentPath }) => name.endsWith('.java') && !RUN_ELSEWHERE.test(parentPath),

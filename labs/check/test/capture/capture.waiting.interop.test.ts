@@ -7,9 +7,9 @@ import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { afterAll, describe, expect, type TestContext, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { skipped } from '../../../../core/test/foreign/harness.ts';
-import { buildPrograms, type Language } from '../../harness/programs.ts';
-import { startSharedRabbitmq, TEST_USER, whyNoRabbitmq } from '../../harness/rabbitmq.ts';
 import { BARE_ENV, directoryFor, directoryWith, SERVICE } from '../../service/test/checks.ts';
+import { buildPrograms, type Language } from '../harness/programs.ts';
+import { startSharedRabbitmq, TEST_USER, whyNoRabbitmq } from '../harness/rabbitmq.ts';
 
 vi.setConfig({ maxConcurrency: 3, testTimeout: 600_000 });
 
@@ -20,7 +20,7 @@ afterAll(async () => (await rabbitmq)?.stop());
 
 async function launcherOf({ skip }: TestContext, language: Language) {
   if (!builds.has(language))
-    builds.set(language, buildPrograms(language === 'workers' ? join(HERE, '../../defaults') : HERE, language));
+    builds.set(language, buildPrograms(language === 'workers' ? join(HERE, '../defaults') : HERE, language));
   const built = await builds.get(language)!;
   return 'missing' in built ? skip(skipped(`--capture with ${language}`, built.missing) && built.missing) : built;
 }

@@ -3,12 +3,12 @@
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
-import { buildPrograms, type Launcher } from '../../harness/programs.ts';
-import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../harness/rabbitmq.ts';
-import { type CheckOutcome, runCheck } from '../../harness/run-check.ts';
 import { adviceIn } from '../../service/report/advice.ts';
 import { historyText, parseHistory } from '../../service/saved/format.ts';
 import { judgeAgain } from '../../service/saved/judge-again.ts';
+import { buildPrograms, type Launcher } from '../harness/programs.ts';
+import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../harness/rabbitmq.ts';
+import { type CheckOutcome, runCheck } from '../harness/run-check.ts';
 import type { Service } from './rows/row.ts';
 import { OF_ONE_JOB, type OpenStore, Stores, whyNoProgram, whyNoStore } from './stores.ts';
 
@@ -39,7 +39,7 @@ export interface CheckOptions {
   readonly prepare?: (store: OpenStore) => Promise<void>;
 }
 
-const DEFAULTS = join(import.meta.dirname, '../../defaults');
+const DEFAULTS = join(import.meta.dirname, '../defaults');
 
 export class Corpus {
   readonly stores = new Stores();

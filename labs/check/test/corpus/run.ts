@@ -3,7 +3,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { inParallel } from '../../harness/run-check.ts';
+import { inParallel } from '../harness/run-check.ts';
 import { Corpus, type CorpusResult } from './corpus.ts';
 import { differencesOf, record } from './reference.ts';
 import { SERVICES } from './services.ts';

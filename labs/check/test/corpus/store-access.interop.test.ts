@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import { afterAll, describe, type TestContext, test } from 'vitest';
 import { skipped } from '../../../../core/test/foreign/harness.ts';
-import { runCheck } from '../../harness/run-check.ts';
 import { directoryFor } from '../../service/test/checks.ts';
+import { runCheck } from '../harness/run-check.ts';
 import { AMOUNT, CONSUMER } from './rows/row.ts';
 import { execute, Stores, whyNoStore } from './stores.ts';
 

@@ -15,7 +15,7 @@ import { type MongoServer, startMongo, whyNoMongo } from '../../../kit/test/mong
 import { startOpenSearch, whyNoOpenSearch } from '../../../kit/test/opensearch-server.ts';
 import { startRedis, whyNoRedis } from '../../../kit/test/redis-server.ts';
 import { S3_LOGIN, s3Request, startS3, whyNoS3 } from '../../../kit/test/s3-server.ts';
-import { shellQuote } from '../../harness/run-check.ts';
+import { shellQuote } from '../harness/run-check.ts';
 
 /** A server or file that the service writes to, and the form in which it gets the address. */
 export type Store =

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ATTEMPTS } from '../../../study/exercises/test/attempts.ts';
 import { submit } from '../../../study/exercises/test/submit.ts';
-import { runCheck } from '../../harness/run-check.ts';
+import { runCheck } from '../harness/run-check.ts';
 import { type CheckOptions, Corpus } from './corpus.ts';
 import { SERVICES } from './services.ts';
 import { execute } from './stores.ts';

@@ -1,7 +1,7 @@
 // How many bugs each kind of fault finds per minute. The `picks` of the faults are ranked by it.
 
 import { groupBy } from '@mqlab/core/support/lists.ts';
-import type { CheckOutcome } from '../../harness/run-check.ts';
+import type { CheckOutcome } from '../harness/run-check.ts';
 
 /** A run counts only while its service's bug is unknown, so a kind gets no credit for what an earlier one finds. */
 export function yieldTable(outcomes: readonly CheckOutcome[]): string {

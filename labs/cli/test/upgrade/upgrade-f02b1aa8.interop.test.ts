@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { runTool } from '@mqlab/bench/common/toolchains/build.ts';
 import { expect, test } from 'vitest';
 import { skipped } from '../../../../core/test/foreign/harness.ts';
-import { whyNoRabbitmq } from '../../../check/harness/rabbitmq.ts';
 import { directoryFor } from '../../../check/service/test/checks.ts';
+import { whyNoRabbitmq } from '../../../check/test/harness/rabbitmq.ts';
 import { missingFields } from './fields.ts';
 
 const at = (path: string): string => join(import.meta.dirname, path);

@@ -4,7 +4,7 @@ import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
 import amqp from 'amqplib';
 import { afterAll, beforeAll, expect, inject, test, vi } from 'vitest';
 import { skipped } from '../../../../core/test/foreign/harness.ts';
-import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../../check/harness/rabbitmq.ts';
+import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../../check/test/harness/rabbitmq.ts';
 import { INSTALL_MS_MAX, installedPackage, packageNode } from '../../../package/test/installed.ts';
 import { isOnRabbitmq } from '../catalog.ts';
 import { ATTEMPTS, type Attempt } from './attempts.ts';

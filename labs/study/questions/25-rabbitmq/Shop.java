@@ -16,7 +16,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.json.JsonParserFactory;
 import org.springframework.context.annotation.Bean;
 
-/** Runs as the consumer or as the publisher. It is also the safe Spring AMQP program of labs/check/defaults. */
+/** Runs as the consumer or as the publisher. It is also the safe Spring AMQP program of labs/check/test/defaults. */
 @SpringBootApplication
 public class Shop {
   private final RabbitTemplate template;

@@ -1,7 +1,8 @@
 // The default worker of each framework, and the fixes that mqlab prints for it. `npm run corpus -- framework` selects them.
-import { flagsOf, WORKERS, type Worker } from '../../../defaults/frameworks/workers.ts';
-import type { ViolationKind } from '../../../harness/run-check.ts';
+
 import type { Cause } from '../../../service/judge/cause.ts';
+import { flagsOf, WORKERS, type Worker } from '../../defaults/frameworks/workers.ts';
+import type { ViolationKind } from '../../harness/run-check.ts';
 import type { Service } from './row.ts';
 
 type Step = readonly [advice: string, kind: ViolationKind, fault: string, cause: Cause, flags?: readonly string[]];

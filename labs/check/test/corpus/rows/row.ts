@@ -1,7 +1,8 @@
 // What a row of the corpus says, and the flags that many rows share.
-import type { Language } from '../../../harness/programs.ts';
-import { POST_ORDER, type ViolationKind } from '../../../harness/run-check.ts';
+
 import type { Cause } from '../../../service/judge/cause.ts';
+import type { Language } from '../../harness/programs.ts';
+import { POST_ORDER, type ViolationKind } from '../../harness/run-check.ts';
 import type { Store } from '../stores.ts';
 
 interface Details {

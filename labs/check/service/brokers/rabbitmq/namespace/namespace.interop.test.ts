@@ -9,7 +9,7 @@ import { connect, type GetMessage } from 'amqplib';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest';
 import { skipped } from '../../../../../../core/test/foreign/harness.ts';
-import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../../../harness/rabbitmq.ts';
+import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../../../test/harness/rabbitmq.ts';
 import { CLOCK } from '../../../clock.ts';
 import { directoryFor } from '../../../test/checks.ts';
 import { parseAmqpUrl } from '../address.ts';

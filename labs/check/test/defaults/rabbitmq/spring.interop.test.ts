@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { skipped } from '../../../../core/test/foreign/harness.ts';
+import { skipped } from '../../../../../core/test/foreign/harness.ts';
 import type { Launcher } from '../../harness/programs.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../../harness/rabbitmq.ts';
 import { buildRabbitmqPrograms, checkProgram } from './check.ts';

@@ -1,5 +1,5 @@
 // The evidence for our advice on `idempotent: true` in kafkajs and @platformatic/kafka. If an upgrade of a client fails
-// one of these tests, update `clients.ts`, `page.ts`, `../service/brokers/kafka/` and the study guide.
+// one of these tests, update `clients.ts`, `page.ts`, `../../service/brokers/kafka/` and the study guide.
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
 import { stringDeserializer } from '@mqlab/core/client/producer/serializers.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { EffectResult, ServiceResult, Violation, ViolationKind } from '../service/result.ts';
+import type { EffectResult, ServiceResult, Violation, ViolationKind } from '../../service/result.ts';
 
-const CLI = fileURLToPath(new URL('../../../core/cli/mqlab.js', import.meta.url));
+const CLI = fileURLToPath(new URL('../../../../core/cli/mqlab.js', import.meta.url));
 
 export type { ViolationKind };
 

@@ -1,7 +1,7 @@
 // The clients of the table. Each program follows its client's documentation, and SAFE=1 applies the change.
 
 import { readFileSync } from 'node:fs';
-import type { Role } from '../../catalog/client-defaults/recorded-checks.ts';
+import type { Role } from '../../../catalog/client-defaults/recorded-checks.ts';
 import type { Language } from '../harness/programs.ts';
 
 interface Usage {
@@ -29,7 +29,7 @@ export function pinned(file: string, before: string): string {
   return version;
 }
 
-export const installed = (name: string): string => pinned('../../package.json', `"${name}"`);
+export const installed = (name: string): string => pinned('../../../package.json', `"${name}"`);
 
 export const CLIENTS: readonly Client[] = [
   {

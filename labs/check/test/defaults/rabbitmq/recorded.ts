@@ -1,6 +1,6 @@
 // The format of `recorded.json`.
 import { existsSync, readFileSync } from 'node:fs';
-import type { RecordedCheck, Role } from '../../../catalog/client-defaults/recorded-checks.ts';
+import type { RecordedCheck, Role } from '../../../../catalog/client-defaults/recorded-checks.ts';
 
 /** One run of `mqlab check --expect at-least-once`. */
 export interface RabbitmqCheck {

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import type { RecordedRow } from '../../catalog/client-defaults/recorded-checks.ts';
+import type { RecordedRow } from '../../../catalog/client-defaults/recorded-checks.ts';
 import { CLIENTS } from './clients.ts';
 import { readWorkerRows } from './frameworks/recorded.ts';
 import { WORKERS } from './frameworks/workers.ts';

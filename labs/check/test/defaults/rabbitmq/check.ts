@@ -2,10 +2,10 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
-import type { Role } from '../../../catalog/client-defaults/recorded-checks.ts';
+import type { Role } from '../../../../catalog/client-defaults/recorded-checks.ts';
+import type { FaultKind } from '../../../service/plan/fault.ts';
 import { buildPrograms, type Language, type Launcher } from '../../harness/programs.ts';
 import { POST_ORDER, runCheck } from '../../harness/run-check.ts';
-import type { FaultKind } from '../../service/plan/fault.ts';
 import { COLUMNS, type RabbitmqClient } from './clients.ts';
 import type { RabbitmqCheck, RabbitmqRow } from './recorded.ts';
 
@@ -15,7 +15,7 @@ const FLAGS: Readonly<Record<Role, readonly string[]>> = {
   producer: ['--send', POST_ORDER, '--effects-queue', 'orders', '--env', 'PORT={port}'],
 };
 const DEFAULTS = join(import.meta.dirname, '..');
-const SPRING_SOURCES = [join(DEFAULTS, 'jvm'), join(DEFAULTS, '../../questions/25-rabbitmq')];
+const SPRING_SOURCES = [join(DEFAULTS, 'jvm'), join(DEFAULTS, '../../../study/questions/25-rabbitmq')];
 
 /** Spring AMQP has its own class path. The other programs are stored with Kafka's. */
 export function buildRabbitmqPrograms(language: Language): Promise<Launcher | Missing> {

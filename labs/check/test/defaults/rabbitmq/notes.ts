@@ -1,5 +1,5 @@
 // What the manual page says about each RabbitMQ program, in Markdown. Compare it with the results after a new recording.
-import type { Role } from '../../../catalog/client-defaults/recorded-checks.ts';
+import type { Role } from '../../../../catalog/client-defaults/recorded-checks.ts';
 
 interface Note {
   /** Why the defaults have their results. */

@@ -8,7 +8,7 @@ import { startServer } from '@mqlab/bench/common/programs/start-server.ts';
 import { epmdCommand, findRabbitmq } from '@mqlab/bench/internal/peers/rabbitmq/server.ts';
 import { freePorts } from '@mqlab/core/local-cluster/free-ports.ts';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
-import { serverCommand } from '../service/brokers/rabbitmq/server.ts';
+import { serverCommand } from '../../service/brokers/rabbitmq/server.ts';
 
 export const TEST_USER = { name: 'app', password: 'k9/Tq@w2-secret' };
 const EXPORT_ATTEMPTS = 3;

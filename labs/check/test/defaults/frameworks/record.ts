@@ -1,7 +1,7 @@
 // Records the rows of the frameworks for `../record.ts`. Each check has its own broker and PostgreSQL.
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startPostgres } from '../../../kit/postgres-server.ts';
+import { startPostgres } from '../../../../kit/postgres-server.ts';
 import { buildPrograms } from '../../harness/programs.ts';
 import { runCheck } from '../../harness/run-check.ts';
 import { RECORDED_WORKERS, readWorkerRows, rowOf, type WorkerCheck } from './recorded.ts';

@@ -5,7 +5,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Guarantee, RecordedCheck, RecordedRow, Role } from '../../catalog/client-defaults/recorded-checks.ts';
+import type { Guarantee, RecordedCheck, RecordedRow, Role } from '../../../catalog/client-defaults/recorded-checks.ts';
 import { buildPrograms, type Language, type Launcher } from '../harness/programs.ts';
 import { inParallel, POST_ORDER, runCheck } from '../harness/run-check.ts';
 import { CLIENTS, type Client } from './clients.ts';

@@ -20,7 +20,7 @@ const python = (name: string): Pick<Worker, 'language' | 'version'> => ({
 const nest = {
   name: 'NestJS',
   language: 'node',
-  version: pinned('../../../package.json', '"@nestjs/microservices"'),
+  version: pinned('../../../../package.json', '"@nestjs/microservices"'),
 } as const;
 
 export const WORKERS = {

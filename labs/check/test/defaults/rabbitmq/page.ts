@@ -1,7 +1,7 @@
 // Renders the RabbitMQ part of the manual page from the recorded checks.
 
-import type { Role } from '../../../catalog/client-defaults/recorded-checks.ts';
-import { FAULTS } from '../../service/faults/list.ts';
+import type { Role } from '../../../../catalog/client-defaults/recorded-checks.ts';
+import { FAULTS } from '../../../service/faults/list.ts';
 import { table } from '../table.ts';
 import { LIMITS } from './check.ts';
 import { COLUMNS } from './clients.ts';

@@ -1,17 +1,17 @@
 // Renders the manual page from the recorded checks.
 
-import type { RecordedCheck, RecordedRow, Role } from '../../catalog/client-defaults/recorded-checks.ts';
+import type { RecordedCheck, RecordedRow, Role } from '../../../catalog/client-defaults/recorded-checks.ts';
+import { kafka } from '../../service/brokers/kafka/definition.ts';
+import { FAULTS, type FaultKind, kindsOn } from '../../service/faults/list.ts';
+import { policyText } from '../../service/report/wording.ts';
 import type { ViolationKind } from '../harness/run-check.ts';
-import { kafka } from '../service/brokers/kafka/definition.ts';
-import { FAULTS, type FaultKind, kindsOn } from '../service/faults/list.ts';
-import { policyText } from '../service/report/wording.ts';
 import { renderWorkers } from './frameworks/page.ts';
 import type { WorkerRow } from './frameworks/recorded.ts';
 import { renderRabbitmq } from './rabbitmq/page.ts';
 import type { RabbitmqRow } from './rabbitmq/recorded.ts';
 import { table } from './table.ts';
 
-export const PAGE = new URL('../../docs/client-defaults.md', import.meta.url);
+export const PAGE = new URL('../../../docs/client-defaults.md', import.meta.url);
 
 /** Says whether the checks found a violation of this kind. "No" requires a passed check that forbids it. */
 function finding(checks: readonly RecordedCheck[], kind: ViolationKind): string {
@@ -118,7 +118,7 @@ overlap, if records have no key, or if the application continues after a failed 
 overtake a retry, the broker rejects the retry. The client then writes the record again with a new producer id. To send
 more than one record at a time, pass several to one \`send()\`.
 
-The checks above do not find these two bugs. [A separate test](../check/defaults/idempotence.interop.test.ts)
+The checks above do not find these two bugs. [A separate test](../check/test/defaults/idempotence.interop.test.ts)
 reproduces them. Both clients have [more bugs](client-bugs.md). For example, a kafkajs \`send()\` for several partitions
 can lose records with any setting.
 
@@ -158,7 +158,7 @@ npm run client-defaults -- worker             # the frameworks
 \`\`\`
 
 It needs a checkout, Python 3, Go, a JDK, Maven, curl, PostgreSQL and RabbitMQ. The programs and the results are in
-\`labs/check/defaults/\`.
+\`labs/check/test/defaults/\`.
 `;
 }
 
