@@ -1,7 +1,8 @@
 /** Finds the plans that the warnings of a result point to, and formats them. */
 
 import { YEAR_SECONDS } from '@mqlab/core/support/units.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import {
   type Proposal,
   proposalFor,

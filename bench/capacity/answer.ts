@@ -1,6 +1,7 @@
 /** Runs the capacity model for the flags of `mqlab capacity`. The summary, the JSON and the report show the result. */
 
-import { DAY_SECONDS, parseGrowth, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
+import { DAY_SECONDS, durationSeconds, parseGrowth, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { concat, en, inEnglish } from '@mqlab/reports/language/bilingual.ts';
 import { adviceOf } from './advice.ts';
@@ -12,14 +13,13 @@ import { chooseConstants } from './input/constants.ts';
 import { diskDoubts } from './input/disks.ts';
 import { distributionNotes, distributionOf } from './input/distribution.ts';
 import { type ChosenHardware, hardwareOf } from './input/hardware.ts';
-import { countOf, defined, durationSeconds, parseCapacityFlags, parsed } from './input/inputs.ts';
+import { countOf, defined, parseCapacityFlags, parsed } from './input/inputs.ts';
 import { meanDiskBytes } from './input/live-disks.ts';
 import { hasTopics, isLive, type Load, loadOf } from './input/load.ts';
-import { hasRate, inputsOf, policyOf, type QuestionFlags } from './input/question.ts';
-import { namesFactor } from './input/topic-fields.ts';
+import { inputsOf, policyOf, type QuestionFlags } from './input/question.ts';
+import { hasRate, namesFactor } from './input/topic-fields.ts';
 import { RECORDED_CONSTANTS } from './measurement/kafka/recorded.ts';
 import { assessFullest } from './model/balance/fullest.ts';
-import { sum } from './model/demand.ts';
 import { explainPlan } from './model/explain.ts';
 import { exhaustionOf, growsForever, questionAt } from './model/growth.ts';
 import { optimize } from './model/optimize.ts';
@@ -31,10 +31,6 @@ import { providerOfHardware } from './providers/providers.ts';
 import type { Answer, Outcome } from './result.ts';
 import { sensitivityOf, type VariantOf } from './sensitivity.ts';
 import { atMaximum, type Sizing, sizingOf, withEnoughPartitions, withoutPartitionLimit } from './sizing.ts';
-
-export { jsonOf } from './output/json.ts';
-
-export type { Answer };
 
 const SMALLEST_DISK = en`The disk size is the logs plus the free space of the broker that has the least.`
   .zh`磁盘容量按日志加剩余空间计算，取最小的一台。`;

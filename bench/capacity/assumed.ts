@@ -1,14 +1,16 @@
 /** Finds the values of a plan that were assumed, and says so if one of them is the bottleneck. */
 
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { rate, size } from '../common/measure/quantities.ts';
 import type { ChosenHardware } from './input/hardware.ts';
 import { hasTopics } from './input/load.ts';
 import type { QuestionFlags } from './input/question.ts';
 import type { Hardware } from './model/question.ts';
 import { isTopicConstraint, type LimitName } from './model/topic-constraints.ts';
 import { count } from './model/words.ts';
-import { duration, perDisk, rate, size } from './output/text.ts';
+import { duration, perDisk } from './output/text.ts';
 import { providerOfHardware } from './providers/providers.ts';
 import { throughputMax } from './providers/volume.ts';
 import type { Answer, Assumed } from './result.ts';

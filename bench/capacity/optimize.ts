@@ -1,7 +1,7 @@
 /** Runs `--optimize`, and explains why it finds nothing. */
 
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import type { Bilingual } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { changeText } from './advice.ts';
 import { hardwareOf } from './input/hardware.ts';
 import type { QuestionFlags } from './input/question.ts';

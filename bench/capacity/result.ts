@@ -1,9 +1,9 @@
 /** The result of `mqlab capacity`, which the summary, the JSON and the report show. */
 
-import type { Bilingual } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import type { Figures } from './estimate/figures.ts';
 import type { CapacityInputs } from './estimate/inputs.ts';
-import type { PlanSection } from './estimate/plan.ts';
+import type { PlanSection } from './estimate/plan-line.ts';
 import type { Proposal } from './model/advice.ts';
 import type { Alternative } from './model/alternatives.ts';
 import type { Balance } from './model/balance/fullest.ts';

@@ -21,9 +21,9 @@ export async function runCapacity(flags: CapacityFlags, args: readonly string[])
   const language = oneOf('--lang', flags.lang ?? 'en', languages);
   const report = flags.out === undefined ? undefined : await import('./output/report.ts');
   if (report) checkReportPaths(flags.out!, report.REPORT_PATHS);
-  const { answerOf, jsonOf } = await import('./answer.ts');
+  const { answerOf } = await import('./answer.ts');
   const answer = await answerOf(flags);
-  if (flags.json) console.log(JSON.stringify(jsonOf(answer)));
+  if (flags.json) console.log(JSON.stringify((await import('./output/json.ts')).jsonOf(answer)));
   else {
     const { summaryText } = await import('./output/summary.ts');
     console.log(summaryText(answer, flags.explain ? Infinity : undefined, language));

@@ -4,6 +4,7 @@
  * Invariant: the results are those of the whole workload. A sample of a large workload only ranks the inputs.
  */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import type { Load } from './input/load.ts';
 import type { QuestionFlags } from './input/question.ts';
@@ -12,7 +13,6 @@ import { flagOf } from './input/topic-fields.ts';
 import { proposalFor, SAME_COST } from './model/advice.ts';
 import { searchSpacesOf } from './model/alternatives.ts';
 import { type Distribution, firstOverloaded } from './model/balance/fullest.ts';
-import { sum } from './model/demand.ts';
 import type { SearchSpace } from './model/optimize.ts';
 import { type Question, scaled, type TopicLoad } from './model/question.ts';
 import { headroomOf } from './model/size-cluster.ts';

@@ -2,8 +2,9 @@
  * Implements `mqlab perf consume` with one consumer in this process. The time before the first record, such as joining
  * the group, is reported separately.
  */
-import { securitySettings } from '@mqlab/core/client/client-security.ts';
+
 import { Consumer } from '@mqlab/core/client/consumer/consumer.ts';
+import { securitySettings } from '@mqlab/core/client/security-settings.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { registerCleanup } from '../common/cleanup/cleanups.ts';
 import { ClusterResources } from '../common/cleanup/cluster-resources.ts';

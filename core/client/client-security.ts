@@ -12,8 +12,6 @@ import { type SettingsLookup, tlsProblem, tlsSettingsOf } from '../security/tls-
 import { resolveClientSettings, type SecurityConfig, securitySettings } from './security-settings.ts';
 import { ConfigError, parseSettings } from './settings.ts';
 
-export { securitySettings };
-
 /** librdkafka's name for a setting of Kafka. If both are set, Kafka's applies. */
 const ALIASES: Readonly<Record<string, keyof SecurityConfig>> = {
   'sasl.mechanism': 'sasl.mechanisms',

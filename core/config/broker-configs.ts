@@ -5,7 +5,6 @@ import { SECURITY_CONFIGS } from './security-configs.ts';
  * The broker settings that mqlab implements, with Kafka's names, types, defaults and ranges. A few defaults differ
  * (`kafkaDefault`), so that `mqlab broker` starts without a config file. Ignored settings are in `known-configs.ts`.
  */
-export type { BrokerConfigDefinition } from './broker-config-definition.ts';
 
 // biome-ignore format: a table, one setting a line
 export const BROKER_CONFIGS: readonly BrokerConfigDefinition[] = [

@@ -1,4 +1,4 @@
-import type { BrokerConfigDefinition } from './broker-configs.ts';
+import type { BrokerConfigDefinition } from './broker-config-definition.ts';
 
 /**
  * Kafka 4.3 settings that have no effect in mqlab. They are accepted so that a Kafka server.properties works, and a

@@ -1,9 +1,9 @@
 import { ZERO_UUID } from '../protocol/writer.ts';
 import type { BrokerConfigRules } from './config-decisions.ts';
 import { elrThreshold } from './eligible-leaders.ts';
-import { type ClusterImage, directoryIdOf, NO_LEADER, TOPIC_RESOURCE } from './image.ts';
+import { type ClusterImage, TOPIC_RESOURCE } from './image.ts';
 import { type BrokerFacts, changePartition, type Election, type PartitionChange } from './partition-change.ts';
-import { type PartitionImage, UNASSIGNED_DIRECTORY } from './partition-image.ts';
+import { directoryIdOf, NO_LEADER, type PartitionImage, UNASSIGNED_DIRECTORY } from './partition-image.ts';
 import type { BrokerRegistration } from './registration.ts';
 
 /**

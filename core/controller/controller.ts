@@ -64,9 +64,6 @@ import {
   type TopicToGrow,
 } from './topic-decisions.ts';
 
-export type { MetadataLogWriter } from './decision-queue.ts';
-export { NotControllerError } from './decision-queue.ts';
-
 /**
  * This node's controller, which is active while the node leads the metadata quorum. It runs a pure decision, waits
  * until its records are committed and replayed into the image, and then responds. It also tracks broker sessions.

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../protocol/errors.ts';
 import { assignReplicasToDirs, failDirectory } from './directory-decisions.ts';
-import { NO_LEADER } from './image.ts';
+import { NO_LEADER } from './partition-image.ts';
 import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './test/helpers.ts';
 import { createTopics } from './topic-decisions.ts';
 

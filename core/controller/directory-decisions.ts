@@ -2,9 +2,9 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { ZERO_UUID } from '../protocol/writer.ts';
 import { electionFor, factsOf, leaderUpdates, type UncleanAllowed } from './broker-facts.ts';
 import { CHANGES_PER_BATCH_MAX, type Decision } from './decision.ts';
-import { type ClusterImage, directoryIdOf } from './image.ts';
+import type { ClusterImage } from './image.ts';
 import { changePartition } from './partition-change.ts';
-import { LOST_DIRECTORY } from './partition-image.ts';
+import { directoryIdOf, LOST_DIRECTORY } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /** Pure decisions about log directories (KIP-858): replica assignments and directory failures. */

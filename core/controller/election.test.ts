@@ -3,8 +3,7 @@ import { expect, test } from 'vitest';
 import { ErrorCode } from '../protocol/errors.ts';
 import { factsOf, leaderUpdates } from './broker-facts.ts';
 import { balanceLeaders, electLeaders, electUncleanLeaders } from './election.ts';
-import { NO_LEADER, type PartitionImage } from './image.ts';
-import { directoryIdOf } from './partition-image.ts';
+import { directoryIdOf, NO_LEADER, type PartitionImage } from './partition-image.ts';
 import { CLUSTER_EVENT, EventfulCluster } from './test/cluster-events.ts';
 import { ALWAYS, addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './test/helpers.ts';
 

@@ -1,9 +1,10 @@
 import { ErrorCode, errorOf } from '../protocol/errors.ts';
 import { factsOf, type UncleanAllowed } from './broker-facts.ts';
 import { ACCEPTED, CHANGES_PER_BATCH_MAX, type Decision, type Outcome, refused } from './decision.ts';
-import { type ClusterImage, NO_LEADER } from './image.ts';
+import type { ClusterImage } from './image.ts';
 import { changePartition } from './partition-change.ts';
 import type { PartitionImage } from './partition-image.ts';
+import { NO_LEADER } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 /** Requested and periodic leader elections. Pure. Elections caused by broker changes are in `broker-facts.ts`. */

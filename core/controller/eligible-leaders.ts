@@ -8,7 +8,8 @@
  */
 import { ErrorCode } from '../protocol/errors.ts';
 import { type Outcome, refused } from './decision.ts';
-import { BROKER_RESOURCE, type ClusterImage, NO_LEADER, TOPIC_RESOURCE } from './image.ts';
+import { BROKER_RESOURCE, type ClusterImage, TOPIC_RESOURCE } from './image.ts';
+import { NO_LEADER } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 
 export const ELR_FEATURE = 'eligible.leader.replicas.version';

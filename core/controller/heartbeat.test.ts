@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { ErrorCode } from '../protocol/errors.ts';
 import { fenceBroker, type Heartbeat, type HeartbeatContext, heartbeat } from './heartbeat-decisions.ts';
 import { Heartbeats } from './heartbeats.ts';
-import { type ClusterImage, NO_LEADER } from './image.ts';
+import type { ClusterImage } from './image.ts';
+import { NO_LEADER } from './partition-image.ts';
 import { addBroker, addTopic, cluster, idOf, leadership, NEVER, replay } from './test/helpers.ts';
 
 const CONTEXT: HeartbeatContext = { lowestActiveOffset: 1000, shutdownOffset: null, isContinued: false };

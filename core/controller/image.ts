@@ -21,9 +21,6 @@ import { ScramCredentials } from './scram-credentials.ts';
  * Invariant: only `replay` changes it, and the result depends only on the image and the record. All nodes that replay
  * the same records therefore have the same image.
  */
-export type { TopicImage } from './image-content.ts';
-export type { PartitionImage } from './partition-image.ts';
-export { directoryIdOf, NO_LEADER } from './partition-image.ts';
 
 export type ResourceType = 2 | 4 | 16 | 32;
 export const TOPIC_RESOURCE = 2;

@@ -1,8 +1,9 @@
 import { ErrorCode } from '../protocol/errors.ts';
 import { electionFor, factsOf, type UncleanAllowed } from './broker-facts.ts';
 import { ACCEPTED, type Decision, type Outcome, refused } from './decision.ts';
-import type { ClusterImage, PartitionImage } from './image.ts';
+import type { ClusterImage } from './image.ts';
 import { changePartition, type PartitionTarget } from './partition-change.ts';
+import type { PartitionImage } from './partition-image.ts';
 import { RECOVERING } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 import { assignmentProblem } from './topic-decisions.ts';

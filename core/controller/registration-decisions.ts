@@ -2,8 +2,8 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { ZERO_UUID } from '../protocol/writer.ts';
 import { leaderUpdates, type UncleanAllowed } from './broker-facts.ts';
 import { ACCEPTED, CHANGES_PER_BATCH_MAX, type Decision, type Outcome, refused } from './decision.ts';
-import { type ClusterImage, directoryIdOf } from './image.ts';
-import { UNASSIGNED_DIRECTORY } from './partition-image.ts';
+import type { ClusterImage } from './image.ts';
+import { directoryIdOf, UNASSIGNED_DIRECTORY } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 import type { BrokerRegistration, FeatureRange } from './registration.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ErrorCode } from '../protocol/errors.ts';
 import { updateFeatures } from './feature-decisions.ts';
-import { NO_LEADER } from './image.ts';
+import { NO_LEADER } from './partition-image.ts';
 import {
   type BrokerToRegister,
   registerBroker,

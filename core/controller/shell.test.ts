@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { SimWorld } from '../ports/sim/world.ts';
 import { ErrorCode } from '../protocol/errors.ts';
-import { Controller, type MetadataLogWriter, NotControllerError } from './controller.ts';
+import { Controller } from './controller.ts';
 import { type ControllerSettings, IDLE_CONTROLLER } from './controller-settings.ts';
-import { PENDING_DECISIONS_MAX } from './decision-queue.ts';
-import { ClusterImage, NO_LEADER } from './image.ts';
+import { type MetadataLogWriter, NotControllerError, PENDING_DECISIONS_MAX } from './decision-queue.ts';
+import { ClusterImage } from './image.ts';
+import { NO_LEADER } from './partition-image.ts';
 import type { NewMetadataRecord } from './records/metadata-record.ts';
 import { addBroker, addTopic, idOf, leadership, replay, rulesWith } from './test/helpers.ts';
 

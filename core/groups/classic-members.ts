@@ -1,7 +1,8 @@
 import { ErrorCode } from '../protocol/errors.ts';
-import { type ConsumerGroup, type ConsumerMember, GroupDraft, newMember } from './consumer-group.ts';
+import { type ConsumerGroup, GroupDraft, newMember } from './consumer-group.ts';
 import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 import { type ConsumerGroupEnvironment, checkStaticMember, progress, replaceMember } from './consumer-heartbeat.ts';
+import type { ConsumerMember } from './consumer-member.ts';
 import { encodeAssignment, parseSubscription } from './consumer-protocol.ts';
 import { NO_PARTITIONS, partitionsOf, type TopicVisibility } from './topic-partitions.ts';
 

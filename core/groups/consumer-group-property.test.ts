@@ -1,6 +1,6 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { expect } from 'vitest';
-import { ConsumerGroup, type ConsumerMember } from './consumer-group.ts';
+import { ConsumerGroup } from './consumer-group.ts';
 import { decodeConsumerGroupRecord, encodeConsumerGroupRecord } from './consumer-group-records.ts';
 import {
   type ConsumerGroupEnvironment,
@@ -9,6 +9,7 @@ import {
   leaveGroup,
   removeMembers,
 } from './consumer-heartbeat.ts';
+import type { ConsumerMember } from './consumer-member.ts';
 import { countOf, partitionsOf, samePartitions, type TopicPartitions, type TopicsView } from './topic-partitions.ts';
 
 /**

@@ -18,7 +18,6 @@ import { type AssignedPartitions, listed, type TopicPartitions, topicPartitionsO
  *      8  a member's current assignment and epoch
  *     16  the topics that a regular expression resolves to
  */
-export type { ClassicMemberMetadata, MemberMetadata } from './consumer-member.ts';
 
 type CurrentAssignment = Pick<
   ConsumerMember,

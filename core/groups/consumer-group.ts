@@ -13,7 +13,6 @@ import { type AssignedPartitions, NO_PARTITIONS, type TopicPartitions } from './
  *
  * Transitions are in `consumer-heartbeat.ts`. Deadlines are not stored, and are kept in `consumer-groups.ts`.
  */
-export type { ConsumerMember } from './consumer-member.ts';
 
 /** The epoch with which a static member leaves temporarily. */
 export const LEFT_FOR_A_WHILE_EPOCH = -2;

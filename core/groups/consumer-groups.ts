@@ -11,13 +11,7 @@ import {
   joinAsClassic,
 } from './classic-members.ts';
 import type { LeavingMember, SyncEvent } from './classic-rebalance.ts';
-import {
-  ConsumerGroup,
-  type ConsumerMember,
-  JOIN_EPOCH,
-  LEAVE_EPOCH,
-  LEFT_FOR_A_WHILE_EPOCH,
-} from './consumer-group.ts';
+import { ConsumerGroup, JOIN_EPOCH, LEAVE_EPOCH, LEFT_FOR_A_WHILE_EPOCH } from './consumer-group.ts';
 import { type ConsumerGroupRecord, encodeConsumerGroupRecord } from './consumer-group-records.ts';
 import {
   type ConsumerGroupEnvironment,
@@ -30,6 +24,7 @@ import {
   leaveGroup,
   removeMembers,
 } from './consumer-heartbeat.ts';
+import type { ConsumerMember } from './consumer-member.ts';
 import type { Append } from './coordinator-log.ts';
 import { GroupStore, type ReplacedGroup } from './group-store.ts';
 import type { CoordinatorRecord } from './records.ts';

@@ -2,14 +2,14 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { isSameList } from '../support/lists.ts';
 import {
   type ConsumerGroup,
-  type ConsumerMember,
   GroupDraft,
   JOIN_EPOCH,
   LEAVE_EPOCH,
   LEFT_FOR_A_WHILE_EPOCH,
   newMember,
 } from './consumer-group.ts';
-import type { ClassicMemberMetadata, ConsumerGroupRecord, MemberMetadata } from './consumer-group-records.ts';
+import type { ConsumerGroupRecord } from './consumer-group-records.ts';
+import type { ClassicMemberMetadata, ConsumerMember, MemberMetadata } from './consumer-member.ts';
 import { reconcile } from './consumer-reconcile.ts';
 import { ASSIGNORS, metadataHashOf, topicIdsOf, updateTarget } from './target-assignment.ts';
 import {

@@ -1,4 +1,5 @@
-import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
+import type { ConsumerGroup } from './consumer-group.ts';
+import type { ConsumerMember } from './consumer-member.ts';
 import {
   type AssignedPartitions,
   hasPartition,

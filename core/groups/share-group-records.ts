@@ -16,7 +16,6 @@ import { listed, type TopicPartitions, topicPartitionsOf } from './topic-partiti
  *     14  a member's current assignment and epoch
  *     15  the partitions whose state is initializing, initialized or being deleted
  */
-export type { ShareMemberMetadata } from './share-member.ts';
 
 type ShareCurrentAssignment = Pick<ShareMember, 'memberEpoch' | 'previousMemberEpoch' | 'assigned'>;
 

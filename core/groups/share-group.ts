@@ -13,7 +13,6 @@ import { NO_PARTITIONS, type TopicPartitions } from './topic-partitions.ts';
  * Invariant: only `replay` changes a group, and member objects are immutable. Transitions are in `share-heartbeat.ts`.
  * Deadlines are not stored, and are kept in `share-groups.ts`.
  */
-export type { ShareMember, SharePartitionStates, SharePartitions } from './share-member.ts';
 
 export const JOIN_EPOCH = 0;
 export const LEAVE_EPOCH = -1;

@@ -5,7 +5,7 @@ import type { Append } from './coordinator-log.ts';
 import type { GroupConfigLookup } from './group-config.ts';
 import { GroupStore } from './group-store.ts';
 import type { CoordinatorRecord } from './records.ts';
-import { JOIN_EPOCH, ShareGroup, type SharePartitions } from './share-group.ts';
+import { JOIN_EPOCH, ShareGroup } from './share-group.ts';
 import { encodeShareGroupRecord, type ShareGroupRecord } from './share-group-records.ts';
 import {
   leaveShareGroup,
@@ -17,6 +17,7 @@ import {
   shareDeleteRecordsOf,
   shareHeartbeat,
 } from './share-heartbeat.ts';
+import type { SharePartitions } from './share-member.ts';
 import { deletingAll, flat, initialized, initializingFailed, topicGone } from './share-partition-states.ts';
 import { partitionResults, type ShareStateKeeper, UNINITIALIZED_OFFSET } from './share-state-keeper.ts';
 import type { TopicPartitions, TopicsView } from './topic-partitions.ts';

@@ -2,16 +2,9 @@ import { ErrorCode } from '../protocol/errors.ts';
 import { isSameList } from '../support/lists.ts';
 import { simple } from './assignors/simple.ts';
 import { type HeartbeatRefusal, refuse } from './consumer-heartbeat.ts';
-import {
-  JOIN_EPOCH,
-  LEAVE_EPOCH,
-  newShareMember,
-  type ShareGroup,
-  ShareGroupDraft,
-  type ShareMember,
-  type SharePartitions,
-} from './share-group.ts';
-import type { ShareGroupRecord, ShareMemberMetadata } from './share-group-records.ts';
+import { JOIN_EPOCH, LEAVE_EPOCH, newShareMember, type ShareGroup, ShareGroupDraft } from './share-group.ts';
+import type { ShareGroupRecord } from './share-group-records.ts';
+import type { ShareMember, ShareMemberMetadata, SharePartitions } from './share-member.ts';
 import { hasUnassigned, initializing, partitionsToInitialize } from './share-partition-states.ts';
 import { metadataHashOf, topicIdsOf } from './target-assignment.ts';
 import { NO_PARTITIONS, samePartitions, type TopicPartitions, type TopicsView } from './topic-partitions.ts';

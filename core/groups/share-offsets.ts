@@ -1,7 +1,8 @@
 import { ErrorCode, errorOf } from '../protocol/errors.ts';
 import { ZERO_UUID } from '../protocol/writer.ts';
-import { ShareGroup, type SharePartitions } from './share-group.ts';
+import { ShareGroup } from './share-group.ts';
 import type { ShareGroups } from './share-groups.ts';
+import type { SharePartitions } from './share-member.ts';
 import { deleted, deletingTopics, initializing, initializingFailed } from './share-partition-states.ts';
 import {
   NO_LEADER_EPOCH,

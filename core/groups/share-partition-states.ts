@@ -1,10 +1,6 @@
-import {
-  NO_PARTITION_STATES,
-  type ShareGroup,
-  type SharePartitionStates,
-  type SharePartitions,
-} from './share-group.ts';
+import { NO_PARTITION_STATES, type ShareGroup } from './share-group.ts';
 import type { ShareGroupRecord } from './share-group-records.ts';
+import type { SharePartitionStates, SharePartitions } from './share-member.ts';
 import type { SharePartitionName } from './share-state-keeper.ts';
 import { partitionsOf, type TopicPartitions, type TopicsView } from './topic-partitions.ts';
 

@@ -3,8 +3,6 @@ import { BATCH_HEADER_BYTES, batchBytesAt, MAGIC_V2, type RecordBatch } from './
 import { RecordCursor, type RecordHeader } from './record-cursor.ts';
 import { WireError } from './wire-error.ts';
 
-export type { RecordHeader } from './record-cursor.ts';
-
 /** A decoded record, for clients, coordinators and tests. The broker's produce and fetch paths create none. */
 export interface Record {
   readonly offset: number;

@@ -1,4 +1,5 @@
-import { ClusterImage, type PartitionImage } from '../controller/image.ts';
+import { ClusterImage } from '../controller/image.ts';
+import type { PartitionImage } from '../controller/partition-image.ts';
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,

@@ -2,8 +2,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { note } from '@mqlab/core/cli/kit/output.ts';
+import { isJsonObject } from '@mqlab/core/registry/json-values.ts';
 import { UsageError, wholeNumber } from '@mqlab/core/support/usage-error.ts';
-import { isJsonObject, jsonText } from '../check/service/codecs/json.ts';
+import { jsonText } from '../check/service/codecs/json.ts';
 import { readConfig } from '../check/service/discovery/config-file.ts';
 import { maskSecrets } from '../check/service/protocols/masking.ts';
 import { named } from '../check/service/secrets/classify.ts';

@@ -259,7 +259,7 @@ async function sampleOf(
   commandConfig: string | undefined,
 ): Promise<ServiceCheck & { notes: readonly string[] }> {
   if (topic === undefined) throw new UsageError('--sample-from needs --topic');
-  const { sampleFrom } = await import('../check/service/codecs/formats.ts');
+  const { sampleFrom } = await import('../check/service/codecs/sample-topic.ts');
   const sample = await sampleFrom(servers, topic, commandConfig, secretTextsOf);
   const isSet = ([, value]: [string, unknown]): boolean => value !== undefined && JSON.stringify(value) !== '{}';
   return { notes: [], ...Object.fromEntries(Object.entries(sample).filter(isSet)) };

@@ -3,7 +3,8 @@ import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
-import { type SavedHistory, sealedText } from '../check/service/saved/format.ts';
+import { sealedText } from '../check/service/saved/format.ts';
+import type { SavedHistory } from '../check/service/saved/saved-history.ts';
 import { directoryFor } from '../check/service/test/checks.ts';
 import { judgmentOf } from './check-judge.ts';
 

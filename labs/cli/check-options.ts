@@ -14,8 +14,6 @@ import { savedOptions } from './check-cache.ts';
 import { existingConfig, fileOptions, keyOf, pairsIn } from './check-file.ts';
 import { withIsolationOfFiles, withIsolationOfToken } from './check-replay.ts';
 
-export type { Output };
-
 /** A flag has its option's name, unless the table gives it another. Its value is still a text, or a list of them. */
 export interface CheckFlags extends Output, Pick<ServiceCheck, 'lang' | 'replay' | 'expect' | 'ignore'> {
   readonly [flag: string]: unknown;

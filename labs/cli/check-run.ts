@@ -18,11 +18,11 @@ import type { CheckSetupError, ServiceResult } from '../check/service/result.ts'
 import type { Tuning } from '../check/service/rig/setup.ts';
 import { HistoryCollector } from '../check/service/saved/collector.ts';
 import { sealedText } from '../check/service/saved/format.ts';
-import { givenOrDefault } from '../check/service/setup/option-table.ts';
+import { givenOrDefault, type Output } from '../check/service/setup/option-table.ts';
 import { withOptionsKey } from '../check/service/setup/token.ts';
 import { cacheOptions } from './check-cache.ts';
 import { type JudgeFlags, judgeFile } from './check-judge.ts';
-import { askIfNotIsolated, type CheckFlags, type Output, optionsOf, switchOf } from './check-options.ts';
+import { askIfNotIsolated, type CheckFlags, optionsOf, switchOf } from './check-options.ts';
 import { reportingOnSignal } from './check-signal.ts';
 import { outputFile } from './output-file.ts';
 

@@ -1,6 +1,7 @@
 /** Converts the monitor's data to the responses of the console's API. */
 
-import type { Admin, ConfigEntry } from '@mqlab/core/client/admin/admin.ts';
+import type { Admin } from '@mqlab/core/client/admin/admin.ts';
+import type { ConfigEntry } from '@mqlab/core/client/admin/configs.ts';
 import { totalOf } from '@mqlab/core/client/admin/lag.ts';
 import { isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';

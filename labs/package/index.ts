@@ -48,8 +48,9 @@ export type { RuleInput } from '@mqlab/core/faults/rule.ts';
 export type { DroppableApi, TestBroker } from '@mqlab/core/testing/test-broker.ts';
 export { startBroker, startCluster, type TestCluster, type TestKafka } from '@mqlab/core/testing/test-cluster.ts';
 export type { BrokerOptions, ClusterOptions, TopicSpec } from '@mqlab/core/testing/test-options.ts';
-export { type ConsumerCheck, type ConsumerVerdict, checkConsumer } from '../check/consumer/check-consumer.ts';
+export { type ConsumerVerdict, checkConsumer } from '../check/consumer/check-consumer.ts';
 export type { FaultPoints, HandledRecord } from '../check/consumer/handler.ts';
+export type { ConsumerCheck } from '../check/consumer/options.ts';
 export { checkService } from '../check/service/check-service.ts';
 export type {
   AcceptEntry,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { type Bilingual, en, joined } from './bilingual.ts';
+import { en, joined } from './bilingual.ts';
+import type { Bilingual } from './languages.ts';
 
 test('a text takes each part in its own language, and separates Chinese from Latin characters', () => {
   const zones = en`${3} zones`.zh`${3}个可用区`;

@@ -4,8 +4,6 @@
  */
 import type { Bilingual, Language } from './languages.ts';
 
-export type { Bilingual };
-
 /** A string is the same in both languages, as a name, a flag or a number is. `false` and `null` are left out. */
 export type Part = Bilingual | string | number | false | null;
 

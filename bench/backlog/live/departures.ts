@@ -4,7 +4,7 @@
  * A poison message that crashes its consumer causes one rebalance after another. No single assignment then lasts long
  * enough to show the stall, so this looks across all of them.
  */
-import type { GroupDescription } from '@mqlab/core/client/admin/admin.ts';
+import type { GroupDescription } from '@mqlab/core/client/admin/groups.ts';
 import { keyOf } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { hasMoved, isBehind, type Poll } from './sample.ts';
 

@@ -4,7 +4,8 @@
  * Invariant: the polls of a sample have one assignment. A rebalance starts it again, up to a time limit.
  */
 
-import type { Admin, GroupDescription } from '@mqlab/core/client/admin/admin.ts';
+import type { Admin } from '@mqlab/core/client/admin/admin.ts';
+import type { GroupDescription } from '@mqlab/core/client/admin/groups.ts';
 import { partitionsOf } from '@mqlab/core/client/admin/lag.ts';
 import { partValue } from '@mqlab/core/client/admin/parts.ts';
 import { ClientError } from '@mqlab/core/client/client-error.ts';

@@ -1,9 +1,10 @@
 /** Scales the CPU costs to the user's cluster, from a load test or from its metrics. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { ObservedCpu } from '../input/prometheus/read-cpu.ts';
 import { cpuBoundBroker, type LoadTestResult, questionOfTest } from '../load-test/result.ts';
 import type { Calibration } from '../model/constants.ts';
-import { demandOf, demandOn, sum } from '../model/demand.ts';
+import { demandOf, demandOn } from '../model/demand.ts';
 import { type Question, scaled, type TopicLoad } from '../model/question.ts';
 import { smallestWhere } from '../model/search.ts';
 import { DEFAULT_BATCHING } from './batching.ts';

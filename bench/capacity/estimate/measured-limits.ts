@@ -4,7 +4,8 @@
  */
 
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { RECORDED_CONSTANTS } from '../measurement/kafka/recorded.ts';
 import { COMPRESSIONS, type Constant, type Constants } from '../model/constants.ts';
 import { type Figures, isDisturbed } from './figures.ts';

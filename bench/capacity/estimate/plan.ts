@@ -16,8 +16,6 @@ import type { CapacityInputs } from './inputs.ts';
 import { constantsOfLoadTest, disturbanceNotes, hasThroughput, withLoadTestLines } from './measured-limits.ts';
 import type { PlanSection } from './plan-line.ts';
 
-export type { PlanSection };
-
 export interface Plan {
   readonly sections: readonly PlanSection[];
   readonly brokers: number;

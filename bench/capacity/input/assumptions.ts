@@ -1,16 +1,18 @@
 /** Notes that say which values of a plan did not come from the user. */
 
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { rate, size } from '../../common/measure/quantities.ts';
 import { BACKGROUND_LOAD_MAX } from '../../common/measure/rounds.ts';
 import { DEFAULT_BATCHING } from '../cpu/batching.ts';
 import { cpuScaleOf } from '../cpu/limit/limit-model.ts';
 import { cpuOverloadWith } from '../model/advice.ts';
-import { CATALOG, type Catalog, type Instance } from '../model/catalog.ts';
+import { CATALOG, type Catalog } from '../model/catalog.ts';
 import type { Hardware, Question } from '../model/question.ts';
 import type { ClusterPlan } from '../model/size-cluster.ts';
-import { perDisk, rate, size } from '../output/text.ts';
-import { providerOfHardware } from '../providers/providers.ts';
+import { perDisk } from '../output/text.ts';
+import { type Instance, providerOfHardware } from '../providers/providers.ts';
 
 /** The source that the user's own file names stays as it is. */
 export function sourceOf(instance: Instance, { isRepriced }: Catalog): Bilingual {

@@ -2,7 +2,8 @@
 
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import * as v from 'valibot';
 import { parseFile } from '../../common/workload/parse-file.ts';
 import { acksOf } from '../../engine/generator.ts';

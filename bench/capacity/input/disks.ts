@@ -1,9 +1,10 @@
 /** Reads a count of disks, as in `--disk-size 11x7TB`. A count in either disk flag applies to both. */
 
 import { deviceCountOf } from '@mqlab/core/support/units.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { rate, size } from '../../common/measure/quantities.ts';
 import type { Hardware } from '../model/question.ts';
-import { rate, size } from '../output/text.ts';
 import { providerOfHardware } from '../providers/providers.ts';
 
 interface DiskFlags {

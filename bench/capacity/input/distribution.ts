@@ -1,11 +1,12 @@
 /** Decides whether a plan is for the observed brokers, and so for the fullest of them, or assumes an even spread. */
 
 import { maxBy } from '@mqlab/core/support/lists.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { percent } from '../../common/measure/quantities.ts';
 import type { Distribution } from '../model/balance/fullest.ts';
 import type { BrokerShares } from '../model/balance/shares.ts';
 import type { Hardware } from '../model/question.ts';
-import { percent } from '../output/text.ts';
 import { disksOf } from './live-disks.ts';
 import type { Load } from './load.ts';
 

@@ -10,7 +10,7 @@ import {
   parseSize,
 } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import type { Bilingual } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { type Catalog, catalogOf, DEFAULT_PROVIDER, parseCatalog } from '../model/catalog.ts';
 import type { SearchSpace } from '../model/optimize.ts';
 import type { Hardware, Prices } from '../model/question.ts';

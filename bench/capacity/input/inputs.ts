@@ -16,8 +16,6 @@ import {
 } from '@mqlab/core/support/units.ts';
 import { NUMBER_LIMITS, parseCompression } from './topic-fields.ts';
 
-export { durationSeconds, numberWithin };
-
 export interface CapacityFlags {
   readonly users?: string;
   readonly messagesPerUser?: string;

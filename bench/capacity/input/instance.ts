@@ -1,5 +1,6 @@
 /** Finds the instance type that `--instance` names, or suggests similar ones of any provider. */
-import type { Catalog, Instance } from '../model/catalog.ts';
+import type { Catalog } from '../model/catalog.ts';
+import type { Instance } from '../providers/providers.ts';
 import { PROVIDERS } from '../providers/providers.ts';
 
 const PREFIXES = ['', 'kafka.', 'standard_', 'express.'];

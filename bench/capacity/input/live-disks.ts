@@ -1,9 +1,9 @@
 /** Finds the disk space that the brokers of a running cluster can use. */
 import type { LogDirDescription } from '@mqlab/core/client/admin/log-dirs.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import { mean } from '@mqlab/core/support/statistics.ts';
 import { sharersOf } from '../../common/write-limit/volumes.ts';
 import type { Disk } from '../model/balance/placement.ts';
-import { sum } from '../model/demand.ts';
 import type { Hardware } from '../model/question.ts';
 
 export interface LogDirectorySpace {

@@ -2,8 +2,10 @@
 
 import { withAdmin } from '@mqlab/core/cli/kit/client-options.ts';
 import { note } from '@mqlab/core/cli/kit/output.ts';
+import { durationSeconds } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { withoutCredentials } from '../../common/cleanup/command-line.ts';
 import { withWarnings } from '../../common/prometheus/query.ts';
 import type { BrokerShares } from '../model/balance/shares.ts';
@@ -11,7 +13,6 @@ import type { Hardware, TopicLoad } from '../model/question.ts';
 import { andOthers } from '../model/words.ts';
 import { duration } from '../output/text.ts';
 import { withTieredStorage } from '../providers/limits.ts';
-import { durationSeconds } from './inputs.ts';
 import { type LiveCluster, readLiveCluster } from './live-cluster.ts';
 import type { ObservedCpu } from './prometheus/read-cpu.ts';
 import { type ObservedTopic, readLoad } from './prometheus/read-load.ts';

@@ -1,24 +1,14 @@
 /** The flags of `mqlab capacity`, and the parts of the model's input that they give directly. */
 
 import type { ClientFlags } from '@mqlab/core/cli/kit/client-options.ts';
-import { isZero, latencyMs, parseRate } from '@mqlab/core/support/units.ts';
+import { durationSeconds, isZero, latencyMs, numberWithin, parseRate } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { type CapacityInputs, PLAN_INPUTS } from '../estimate/inputs.ts';
 import type { Policy } from '../model/question.ts';
 import type { ConstantsFlags } from './constants.ts';
 import type { HardwareFlags } from './hardware.ts';
-import {
-  type CapacityFlags,
-  countOf,
-  defined,
-  durationSeconds,
-  numberWithin,
-  parseCapacityFlags,
-  parsed,
-} from './inputs.ts';
+import { type CapacityFlags, countOf, defined, parseCapacityFlags, parsed } from './inputs.ts';
 import type { TopicTexts } from './topic-fields.ts';
-
-export { hasRate } from './topic-fields.ts';
 
 type Texts<Name extends string> = { readonly [Key in Name]?: string };
 

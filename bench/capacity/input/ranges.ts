@@ -1,6 +1,7 @@
 /** The inputs that a plan may assume, each with the flags for the two ends of its plausible range. */
 
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import type { Answer, Assumed } from '../result.ts';
 import { hasTopics } from './load.ts';
 import type { QuestionFlags } from './question.ts';

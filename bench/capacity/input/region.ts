@@ -1,7 +1,8 @@
 /** Checks `--region` against the prices of a plan. Each provider has built-in prices for one region only. */
 
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { COST_NAMES } from '../output/text.ts';
 import type { Provider } from '../providers/providers.ts';
 

@@ -2,8 +2,9 @@
 
 import { parseSize } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
+import { size } from '../../common/measure/quantities.ts';
 import type { TestTopic } from '../../engine/generator.ts';
-import { size, sizeAtLeast, time } from '../output/text.ts';
+import { sizeAtLeast, time } from '../output/text.ts';
 import type { LoadTestFlags } from './flags.ts';
 import { backlogBytesPerSecondOf, type PhasePlan } from './phases/plan.ts';
 

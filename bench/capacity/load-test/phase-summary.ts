@@ -1,7 +1,8 @@
 /** The catch-up and the loss of a broker in words, each beside its prediction. */
 
-import { formatNumber } from '@mqlab/reports/format.ts';
-import { counted, percent, rate, size, sizeAtLeast, time } from '../output/text.ts';
+import { counted, formatNumber } from '@mqlab/reports/format.ts';
+import { percent, rate, size } from '../../common/measure/quantities.ts';
+import { sizeAtLeast, time } from '../output/text.ts';
 import type { Phase, Stage } from './phases/result.ts';
 import type { BrokerLoss, CatchUp, LoadTestResult } from './result.ts';
 

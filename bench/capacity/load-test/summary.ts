@@ -2,10 +2,11 @@
 
 import { blocksText, hanging } from '@mqlab/core/cli/kit/blocks.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
-import { formatNumber } from '@mqlab/reports/format.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
+import { counted, formatNumber } from '@mqlab/reports/format.ts';
+import { percent, rate } from '../../common/measure/quantities.ts';
 import { acknowledgedOf, causeOf, resultText, type Step, shortfallText } from '../../engine/judge.ts';
-import { sum } from '../model/demand.ts';
-import { counted, percent, rate, time } from '../output/text.ts';
+import { time } from '../output/text.ts';
 import { type Fact, ms, phaseFacts, phaseHeadline, STAGE_TITLES } from './phase-summary.ts';
 import type { Stage } from './phases/result.ts';
 import type { LoadTestResult } from './result.ts';

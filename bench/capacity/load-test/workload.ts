@@ -1,9 +1,10 @@
 /** Converts a plan into the topics of its load test. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { TestTopic, TopicSettings } from '../../engine/generator.ts';
 import { byScope } from '../../engine/settings.ts';
 import { DEFAULT_BATCHING } from '../cpu/batching.ts';
-import { type Demand, partitionsOf, sum } from '../model/demand.ts';
+import { type Demand, partitionsOf } from '../model/demand.ts';
 
 /** A client has a connection to each broker, so this bounds the sockets and the memory of the test. */
 const CLIENTS_MAX = 2000;

@@ -22,8 +22,6 @@ export const RECORDED_FIGURES: Readonly<Figures> = Object.fromEntries(
   Object.entries(RECORDED_LOAD_TEST).filter(([name]) => PLANNED.test(name)),
 );
 
-export { isDisturbed } from '../estimate/figures.ts';
-
 export function figuresToPlanWith(figures: Readonly<Figures>): Readonly<Figures> {
   return withFallback(figures, RECORDED_FIGURES);
 }

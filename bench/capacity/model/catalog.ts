@@ -14,8 +14,6 @@ import { parseFile } from '../../common/workload/parse-file.ts';
 import { type Instance, PROVIDERS, type Provider } from '../providers/providers.ts';
 import type { Prices } from './question.ts';
 
-export type { Instance };
-
 export interface Catalog {
   readonly instances: ReadonlyMap<string, Instance>;
   readonly prices: Prices;

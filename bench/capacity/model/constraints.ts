@@ -7,8 +7,6 @@ import { type Demand, demandOf, demandOn, type Spread } from './demand.ts';
 import type { Hardware, Question } from './question.ts';
 import { replicasForWrites } from './write-stop.ts';
 
-export { partitionsOf } from './demand.ts';
-
 export const CONSTRAINT_NAMES = [
   'disk-size',
   'disk-throughput',

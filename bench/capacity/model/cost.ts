@@ -1,6 +1,8 @@
 /** The monthly bill of a cluster at on-demand prices. */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import { GIB } from '../providers/volume.ts';
-import { type Demand, sum, sumOfTopics } from './demand.ts';
+import { type Demand, sumOfTopics } from './demand.ts';
 import type { Question } from './question.ts';
 
 /** US dollars per month. */

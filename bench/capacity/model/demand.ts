@@ -1,6 +1,5 @@
 /** Converts topics into the demand on the whole cluster. Only `demandOn` depends on the number of brokers. */
 
-import { sum } from '@mqlab/core/support/lists.ts';
 import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { cpuScaleOf, limitCoresOf } from '../cpu/limit/limit-model.ts';
 import { coresSavedByCombining, cpuOfTopic } from '../cpu/usage/usage-model.ts';
@@ -93,8 +92,6 @@ const LEADER_SKEW_MAX = 1.25;
 export function roundUp(value: number): number {
   return Math.ceil(value * (1 - 1e-12));
 }
-
-export { sum };
 
 export function sumOfTopics(topics: readonly TopicDemand[], of: (each: TopicDemand) => number): number {
   let total = 0;

@@ -4,18 +4,20 @@
  * Invariant: the names of the lines are part of the JSON output and never change.
  */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
 import { borrowed, derived, given } from '../estimate/figures.ts';
 import { calc, line, type PlanLine, type PlanSection, thumb } from '../estimate/plan-line.ts';
 import { RULE_CACHED_SHARE, RULE_HEAP_BYTES, RULE_SEGMENT_BYTES, ruleOfThumb } from '../estimate/rule-of-thumb.ts';
 import { cacheBytes, heapBytes } from './constraints.ts';
-import { PARTITION_DISK_SHARE, sum } from './demand.ts';
+import { MONTH_HOURS } from './cost.ts';
+import { PARTITION_DISK_SHARE } from './demand.ts';
 import { brokerLines, cpuLimitLines, cpuLines, cpuUseLines } from './explain-brokers.ts';
 import { controllerSection, inputLines, type Origins } from './explain-inputs.ts';
 import type { Question } from './question.ts';
 import type { Recovery } from './recovery.ts';
-import { type ClusterPlan, MONTH_HOURS } from './size-cluster.ts';
+import type { ClusterPlan } from './size-cluster.ts';
 
 export function explainPlan(question: Question, plan: ClusterPlan, origins: Origins): PlanSection[] {
   return [

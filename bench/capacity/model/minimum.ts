@@ -1,5 +1,6 @@
 /** The smallest cluster that the zones, the replicas and the tolerated failure allow, whatever the load. */
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import type { Demand } from './demand.ts';
 import type { Question } from './question.ts';
 import { count } from './words.ts';

@@ -1,7 +1,8 @@
 /** Checks the partition counts that the user or a live cluster fixed. Each warning names the largest topic first. */
 
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import {
   busyConsumersOf,
   isSkewed,

@@ -2,8 +2,8 @@
 
 import { busiestShare, drainSeconds } from '../../common/drain-time.ts';
 import { backlogSecondsPerByte } from '../cpu/limit/limit-model.ts';
-import { cacheBytes, partitionsOf, sustainedCores, usableLink } from './constraints.ts';
-import { busyConsumersOf, type Demand, type TopicDemand } from './demand.ts';
+import { cacheBytes, sustainedCores, usableLink } from './constraints.ts';
+import { busyConsumersOf, type Demand, partitionsOf, type TopicDemand } from './demand.ts';
 import type { Question } from './question.ts';
 
 export interface Recovery {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { anyQuestion, between, question } from '../test/questions.ts';
 import { CATALOG, DEFAULT_INSTANCE, parseCatalog } from './catalog.ts';
-import { partitionsOf } from './constraints.ts';
+import { partitionsOf } from './demand.ts';
 import { type Question, scaled } from './question.ts';
 import { assessCluster, sizeCluster } from './size-cluster.ts';
 

@@ -1,25 +1,23 @@
 /** Sizes an Apache Kafka cluster, or finds the load that a given cluster sustains. Both functions are pure. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import {
   CONSTRAINT_NAMES,
   type ConstraintName,
   firstFailing,
   holds,
-  partitionsOf,
   spreadOf,
   survivorsOf,
   type Usage,
   usageOf,
 } from './constraints.ts';
 import { type Cost, costOf } from './cost.ts';
-import { type Demand, demandOf, sum } from './demand.ts';
+import { type Demand, demandOf, partitionsOf } from './demand.ts';
 import { minimumOf } from './minimum.ts';
 import { type Question, scaled } from './question.ts';
 import { drainByBrokersOf, drainOf, type Recovery, rebuildOf } from './recovery.ts';
 import { boundaryOf, smallestWhere } from './search.ts';
 import { firstUnmet, type LimitName, type TopicConstraint, topicConstraintsOf } from './topic-constraints.ts';
-
-export { MONTH_HOURS } from './cost.ts';
 
 export interface Constraint extends Usage {
   /** The fewest brokers that satisfy this constraint alone. */

@@ -1,14 +1,16 @@
 /** What a reader of a plan must know before relying on it. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { ORDERS } from '../../common/workload/orders.ts';
 import { cpuScaleOf, LIMIT_COSTS } from '../cpu/limit/limit-model.ts';
 import { needsStoragePlugin, volumeNearLimit } from '../providers/limits.ts';
 import { SAMPLE_RECORDS } from './constants.ts';
 import { cacheBytes, diskReadsOf, sustainedCores, usageOf } from './constraints.ts';
-import { demandOf, isTiered, partitionsOf, sum, type TopicDemand } from './demand.ts';
+import { demandOf, isTiered, partitionsOf, type TopicDemand } from './demand.ts';
 import { balanceWarnings, repartitionWarnings, unmetWarnings } from './partition-warnings.ts';
 import type { Question, TopicLoad } from './question.ts';
 import { boundaryOf } from './search.ts';

@@ -1,6 +1,7 @@
 /** The counts, durations and names that the sentences of a plan are built from, in both languages. */
 import { counted, formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
-import { type Bilingual, concat, en, type Part } from '@mqlab/reports/language/bilingual.ts';
+import { concat, en, type Part } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 
 const NOUNS = {
   ...{ broker: '台 broker', core: '核', zone: '个可用区', topic: '个主题', partition: '个分区', replica: '个副本' },

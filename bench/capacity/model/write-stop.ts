@@ -1,5 +1,6 @@
 /** Whether the tolerated failure stops writes. The page imports this without the other warnings. */
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { minIsrOf } from './demand.ts';
 import type { Question, TopicLoad } from './question.ts';
 import { namesText } from './words.ts';

@@ -1,13 +1,15 @@
 /** What a plan says about the fullest broker of a running cluster, and the reassignment that relieves it. */
 
 import { maxBy } from '@mqlab/core/support/lists.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { percent, rate, size } from '../../common/measure/quantities.ts';
 import { type BrokerUsage, pressureOf } from '../model/balance/broker-loads.ts';
 import type { Balance } from '../model/balance/fullest.ts';
 import type { Rebalance } from '../model/balance/remedy.ts';
 import { count, limitText, namesText } from '../model/words.ts';
 import type { Answer } from '../result.ts';
-import { duration, percent, rate, size } from './text.ts';
+import { duration } from './text.ts';
 
 export const REASSIGNMENT_FILE = 'capacity-reassignment.json';
 const ELECTION = '--election-type preferred --all-topic-partitions';

@@ -1,6 +1,8 @@
 /** What a plan's first line does not say: the failure that it survives, and how certain its bottleneck is. */
 
-import { type Bilingual, concat, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { concat, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { percent } from '../../common/measure/quantities.ts';
 import { cpuOverloadWith } from '../model/advice.ts';
 import type { Question } from '../model/question.ts';
 import { compressionWarnings } from '../model/warnings.ts';
@@ -8,7 +10,6 @@ import { count, limitText } from '../model/words.ts';
 import { writeStopNote } from '../model/write-stop.ts';
 import type { Answer } from '../result.ts';
 import { lacksPartitions } from './partitions.ts';
-import { percent } from './text.ts';
 
 /** A disk that was sized to fit has less headroom than this. */
 const FITTED_HEADROOM = 1.1;

@@ -1,7 +1,9 @@
 /** What a plan says about CPU: the use to expect, and how far the estimate of its limit can be trusted. */
 
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { percent } from '../../common/measure/quantities.ts';
 import { P99_MS_DEFAULT } from '../../engine/latency-goal.ts';
 import { changeText, dependsOnCpu, isCpuMinor, proposalText } from '../advice.ts';
 import { idleCoresOf } from '../cpu/usage/usage-model.ts';
@@ -10,7 +12,6 @@ import { sustainedCores } from '../model/constraints.ts';
 import { count } from '../model/words.ts';
 import { hardwareFlags } from '../providers/order.ts';
 import type { Answer } from '../result.ts';
-import { percent } from './text.ts';
 
 /** The share of a broker's cores at peak, with the tolerated failure. Null if the provider manages them. */
 function expectedUtilization({ question, plan }: Answer): { min: number; max: number } | null {

@@ -1,12 +1,14 @@
 /** The labeled lines of a plan, before and after its table of constraints. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, concat, en, joined, type Part } from '@mqlab/reports/language/bilingual.ts';
+import { concat, en, joined, type Part } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { rate, size } from '../../common/measure/quantities.ts';
 import { ruleOfThumb } from '../estimate/rule-of-thumb.ts';
 import type { Constants } from '../model/constants.ts';
-import { partitionsOf } from '../model/constraints.ts';
-import { sum } from '../model/demand.ts';
+import { partitionsOf } from '../model/demand.ts';
 import type { Hardware, Question, TopicLoad } from '../model/question.ts';
 import { groupOf, type Recovery } from '../model/recovery.ts';
 import { type ClusterPlan, sizeCluster } from '../model/size-cluster.ts';
@@ -20,7 +22,7 @@ import { isNoHeadroom } from './headline.ts';
 import type { FactName } from './labels.ts';
 import { carriesLoad, cheaperText, costText, growthFactor, growthText, orderText, saferText } from './order.ts';
 import { lacksPartitions } from './partitions.ts';
-import { duration, onAverage, perDisk, rate, size, timesLoad } from './text.ts';
+import { duration, onAverage, perDisk, timesLoad } from './text.ts';
 
 export type Fact = readonly [name: FactName, text: Bilingual];
 

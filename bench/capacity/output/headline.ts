@@ -1,13 +1,15 @@
 /** The first lines of a plan: the result, what to change if it does not hold, and the warnings that go with it. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, concat, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import { concat, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { proposalText } from '../advice.ts';
 import { assumptionsOf } from '../assumed.ts';
 import { findInstance } from '../input/instance.ts';
 import { CATALOG } from '../model/catalog.ts';
 import { usageOf } from '../model/constraints.ts';
-import { demandOf, sum } from '../model/demand.ts';
+import { demandOf } from '../model/demand.ts';
 import { minimumReason } from '../model/minimum.ts';
 import { repartitionWarnings, unmetWarnings } from '../model/partition-warnings.ts';
 import type { Question } from '../model/question.ts';

@@ -2,7 +2,9 @@
 
 import { DAY_SECONDS, secondsPer, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, concat, en, joined, type Part } from '@mqlab/reports/language/bilingual.ts';
+import { concat, en, joined, type Part } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { percent } from '../../common/measure/quantities.ts';
 import { dependsOnCpu, isCpuMinor, isSoonOutgrown, proposalText } from '../advice.ts';
 import type { Alternative, DesignChange } from '../model/alternatives.ts';
 import { isTiered } from '../model/demand.ts';
@@ -15,7 +17,7 @@ import { alternativeFlags, machinesText, orderOf, perVolumeText } from '../provi
 import { providerOfHardware } from '../providers/providers.ts';
 import type { Answer, Outcome, Outlook } from '../result.ts';
 import { lacksPartitions } from './partitions.ts';
-import { COST_NAMES, dollars, duration, percent, perMonth } from './text.ts';
+import { COST_NAMES, dollars, duration, perMonth } from './text.ts';
 
 export function carriesLoad({ plan }: Outcome): boolean {
   return plan.constraints.every(({ holds }) => holds);

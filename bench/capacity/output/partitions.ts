@@ -1,8 +1,10 @@
 /** What the first lines of a plan say about partitions and consumers. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
-import { partitionsOf, sum } from '../model/demand.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { partitionsOf } from '../model/demand.ts';
 import type { TopicLoad } from '../model/question.ts';
 import { groupOf } from '../model/recovery.ts';
 import { count } from '../model/words.ts';

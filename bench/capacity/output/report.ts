@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { note } from '@mqlab/core/cli/kit/output.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 import type { ChartSpec } from '@mqlab/reports/chart-spec.ts';
 import { drawChart } from '@mqlab/reports/charts/draw.ts';
 import { markdownCellCode, markdownFence, markdownText } from '@mqlab/reports/escape.ts';
@@ -10,8 +11,8 @@ import { withMark, writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { concat, inEnglish } from '@mqlab/reports/language/bilingual.ts';
 import { chartBlock, chartPath, markdownTable, tableOf } from '@mqlab/reports/markdown-blocks.ts';
 import { commandLine } from '../../common/cleanup/command-line.ts';
+import { size } from '../../common/measure/quantities.ts';
 import { bottleneckOf, closestOffer } from '../model/alternatives.ts';
-import { sum } from '../model/demand.ts';
 import { minimumText } from '../model/minimum.ts';
 import type { SearchSpace } from '../model/optimize.ts';
 import { type Question, scaled } from '../model/question.ts';
@@ -29,7 +30,7 @@ import { type FactName, labelsOf } from './labels.ts';
 import { ALTERNATIVE_COLUMNS, alternativeRow, isSold } from './order.ts';
 import { labelText } from './print.ts';
 import { constraintColumns, constraintRow, constraintsHeading, shownConstraints } from './summary.ts';
-import { dollars, size } from './text.ts';
+import { dollars } from './text.ts';
 import { inputTables, shownSections } from './topics.ts';
 
 const REPORT = 'capacity-plan';

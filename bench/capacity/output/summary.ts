@@ -3,8 +3,9 @@
 import { hanging } from '@mqlab/core/cli/kit/blocks.ts';
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, concat, en, joined } from '@mqlab/reports/language/bilingual.ts';
-import type { Language } from '@mqlab/reports/language/languages.ts';
+import { concat, en, joined } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual, Language } from '@mqlab/reports/language/languages.ts';
+import { percent, quantity } from '../../common/measure/quantities.ts';
 import type { Alternative } from '../model/alternatives.ts';
 import type { ClusterPlan, Constraint } from '../model/size-cluster.ts';
 import type { TopicConstraint } from '../model/topic-constraints.ts';
@@ -17,7 +18,7 @@ import { type Fact, resultFacts, setupFacts } from './facts.ts';
 import { headline, headlineNotes, isIdle, isMinimal, shownBottleneck } from './headline.ts';
 import { type FactName, labelsOf } from './labels.ts';
 import { orderText, tradeOffText } from './order.ts';
-import { dollars, percent, quantity } from './text.ts';
+import { dollars } from './text.ts';
 
 const LABEL_WIDTH = 12;
 /** The command adds one line, which makes 40. */

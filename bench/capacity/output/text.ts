@@ -1,15 +1,14 @@
 /** Formats the quantities of a capacity plan. */
 
 import { DAY_SECONDS, MONTH_SECONDS, YEAR_SECONDS } from '@mqlab/core/support/units.ts';
-import { counted, formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
-import { percent, quantity, rate, size } from '../../common/measure/quantities.ts';
+import { formatNumber } from '@mqlab/reports/format.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
+import { quantity, rate, size } from '../../common/measure/quantities.ts';
 import type { Hardware } from '../model/question.ts';
 import { count, shortDuration } from '../model/words.ts';
 
 export const dollars = (amount: number): string => `$${formatNumber(Math.round(amount))}`;
-
-export { counted, percent, quantity, rate, size };
 
 export function duration(seconds: number): Bilingual {
   if (seconds >= YEAR_SECONDS) return count(seconds / YEAR_SECONDS, 'year');

@@ -3,17 +3,17 @@
 import { table } from '@mqlab/core/cli/kit/table.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
+import { rate, size } from '../../common/measure/quantities.ts';
 import { DEFAULT_BATCHING } from '../cpu/batching.ts';
 import { cpuScaleOf } from '../cpu/limit/limit-model.ts';
-import type { PlanSection } from '../estimate/plan.ts';
-import { partitionsOf } from '../model/constraints.ts';
-import { isTiered, minIsrOf } from '../model/demand.ts';
+import type { PlanSection } from '../estimate/plan-line.ts';
+import { isTiered, minIsrOf, partitionsOf } from '../model/demand.ts';
 import { groupOf } from '../model/recovery.ts';
 import { providerOfHardware } from '../providers/providers.ts';
 import type { Answer } from '../result.ts';
 import { failureText } from './caveats.ts';
 import { compressionText, retentionText } from './facts.ts';
-import { rate, size, time } from './text.ts';
+import { time } from './text.ts';
 
 interface InputTable {
   readonly title: string;

@@ -2,7 +2,8 @@
 
 import { DAY_SECONDS } from '@mqlab/core/support/units.ts';
 import { formatNumber } from '@mqlab/reports/format.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { isTiered } from '../model/demand.ts';
 import type { Hardware, Question, TopicLoad } from '../model/question.ts';
 import { type Provider, providerOfHardware } from './providers.ts';

@@ -1,7 +1,8 @@
 /** Running clusters for tests. */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import { assessFullest } from '../model/balance/fullest.ts';
 import type { PlacedPartition, Placement } from '../model/balance/placement.ts';
-import { sum } from '../model/demand.ts';
 import type { Hardware, Policy, Question } from '../model/question.ts';
 import { assessCluster } from '../model/size-cluster.ts';
 import { question } from './questions.ts';

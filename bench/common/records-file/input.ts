@@ -14,8 +14,6 @@ import { RECORD_CHARACTERS_MAX, type Row } from './row.ts';
 import { tableRows } from './table-rows.ts';
 import { textOf } from './text.ts';
 
-export { InputError } from './input-error.ts';
-
 export interface InputRecord {
   readonly key: string;
   /** The record as one line of JSON, unless `isVerbatim` is set. */

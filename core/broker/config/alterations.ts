@@ -1,8 +1,9 @@
+import { brokerConfigDefinition } from '../../config/broker-config-lookup.ts';
 import { parseConfig } from '../../config/config-definition.ts';
 import type { BrokerConfigRules } from '../../controller/config-decisions.ts';
 import { compileTopicRegex } from '../../groups/topic-regex.ts';
 import { hasPlaceholder } from '../../security/config-providers.ts';
-import { brokerConfigDefinition, listenerLimit } from './broker-config.ts';
+import { listenerLimit } from './broker-config.ts';
 import type { Settings } from './settings.ts';
 
 /**

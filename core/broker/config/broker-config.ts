@@ -27,8 +27,6 @@ export type ParsedBrokerConfig =
 /** Prefixes of names that have no definition: per-listener and plugin settings. */
 const OPEN_PREFIXES: readonly string[] = ['listener.name.', 'config.providers.', 'rsm.config.', 'rlmm.config.'];
 
-export { brokerConfigDefinition };
-
 /** Results by their settings. A simulation starts thousands of nodes with the same ones. */
 const recent = new BoundedMap<string, ParsedBrokerConfig>(32);
 

@@ -1,8 +1,10 @@
 /** Resolves the placeholders in dynamic broker settings, and rejects the security settings that must not be altered. */
+
+import { brokerConfigDefinition } from '../../config/broker-config-lookup.ts';
 import { parseConfig } from '../../config/config-definition.ts';
 import type { Environment } from '../../ports/environment.ts';
 import { isProviderSetting, resolveSettings } from '../../security/config-providers.ts';
-import { type BrokerConfig, brokerConfigDefinition, listenerLimit } from './broker-config.ts';
+import { type BrokerConfig, listenerLimit } from './broker-config.ts';
 import { securitySettingProblem } from './security-audit.ts';
 
 export interface DynamicValues {

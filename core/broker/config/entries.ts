@@ -1,8 +1,9 @@
-import { BROKER_CONFIGS, type BrokerConfigDefinition } from '../../config/broker-configs.ts';
+import type { BrokerConfigDefinition } from '../../config/broker-config-definition.ts';
+import { brokerConfigDefinition } from '../../config/broker-config-lookup.ts';
+import { BROKER_CONFIGS } from '../../config/broker-configs.ts';
 import { CONFIG_TYPE_CODES, type ConfigDefinition, type ConfigType } from '../../config/config-definition.ts';
 import { KNOWN_KAFKA_CONFIGS } from '../../config/known-configs.ts';
 import { inheritedTopicConfig, type TopicConfigDefinition } from '../../log/log-config.ts';
-import { brokerConfigDefinition } from './broker-config.ts';
 import { CONFIG_SOURCE, type Settings } from './settings.ts';
 import { describedSynonymsOf } from './synonyms.ts';
 

@@ -1,10 +1,11 @@
+import { brokerConfigDefinition } from '../../config/broker-config-lookup.ts';
 import { parseConfig } from '../../config/config-definition.ts';
 import { BROKER_RESOURCE, type ClusterImage, TOPIC_RESOURCE } from '../../controller/image.ts';
 import { type CleanerSettings, cleanerSettingsOf } from '../../log/log-cleaner.ts';
 import type { LogConfig } from '../../log/log-config.ts';
 import { logConfigOf } from '../../log/log-config.ts';
 import type { Environment } from '../../ports/environment.ts';
-import { BrokerConfig, brokerConfigDefinition, type ParsedBrokerConfig } from './broker-config.ts';
+import { BrokerConfig, type ParsedBrokerConfig } from './broker-config.ts';
 import type { ConnectionLimits } from './connection-limits.ts';
 import { type DynamicValues, resolveDynamic } from './dynamic-values.ts';
 import { ipText } from './listeners.ts';

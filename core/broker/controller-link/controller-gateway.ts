@@ -1,4 +1,4 @@
-import { NotControllerError } from '../../controller/controller.ts';
+import { NotControllerError } from '../../controller/decision-queue.ts';
 import { type Clock, sleep } from '../../ports/clock.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { readRequestHeader, requestHeaderVersion } from '../../protocol/header.ts';

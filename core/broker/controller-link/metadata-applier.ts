@@ -1,10 +1,6 @@
-import {
-  BROKER_RESOURCE,
-  type ClusterImage,
-  directoryIdOf,
-  TOPIC_RESOURCE,
-  type TopicImage,
-} from '../../controller/image.ts';
+import { BROKER_RESOURCE, type ClusterImage, TOPIC_RESOURCE } from '../../controller/image.ts';
+import type { TopicImage } from '../../controller/image-content.ts';
+import { directoryIdOf } from '../../controller/partition-image.ts';
 import {
   CONSUMER_OFFSETS_TOPIC,
   SHARE_GROUP_STATE_TOPIC,

@@ -1,6 +1,6 @@
 import type { ReplicaPlacement } from '../../controller/directory-decisions.ts';
-import { type ClusterImage, directoryIdOf } from '../../controller/image.ts';
-import { LOST_DIRECTORY } from '../../controller/partition-image.ts';
+import type { ClusterImage } from '../../controller/image.ts';
+import { directoryIdOf, LOST_DIRECTORY } from '../../controller/partition-image.ts';
 import type { Log } from '../../log/log.ts';
 import type { LogManager } from '../../log/log-manager.ts';
 import { lostDirectory } from '../../log/log-placement.ts';

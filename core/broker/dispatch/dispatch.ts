@@ -1,4 +1,4 @@
-import { NotControllerError } from '../../controller/controller.ts';
+import { NotControllerError } from '../../controller/decision-queue.ts';
 import { type RequestHeader, readRequestHeader, requestHeaderVersion } from '../../protocol/header.ts';
 import { ApiVersions } from '../../protocol/messages/18-api-versions.ts';
 import { Reader } from '../../protocol/reader.ts';

@@ -1,4 +1,5 @@
-import { NO_LEADER, type TopicImage } from '../../controller/image.ts';
+import type { TopicImage } from '../../controller/image-content.ts';
+import { NO_LEADER } from '../../controller/partition-image.ts';
 import { isInternalTopic, topicNameProblem } from '../../controller/topic-name.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { Metadata } from '../../protocol/messages/03-metadata.ts';

@@ -1,4 +1,4 @@
-import type { PartitionImage } from '../../controller/image.ts';
+import type { PartitionImage } from '../../controller/partition-image.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { ListPartitionReassignments } from '../../protocol/messages/46-list-partition-reassignments.ts';
 import { forwardedHandlerOf } from '../dispatch/handler.ts';

@@ -1,4 +1,4 @@
-import { NotControllerError } from '../../controller/controller.ts';
+import { NotControllerError } from '../../controller/decision-queue.ts';
 import { ErrorCode } from '../../protocol/errors.ts';
 import { Envelope } from '../../protocol/messages/58-envelope.ts';
 import { frameOf, hostOf, readPrincipal } from '../controller-link/envelope.ts';

@@ -1,3 +1,4 @@
+import { brokerConfigDefinition } from '../../config/broker-config-lookup.ts';
 import { type AlteredResource, changedConfigs, type ResourceChange } from '../../controller/config-decisions.ts';
 import { refused } from '../../controller/decision.ts';
 import { BROKER_RESOURCE } from '../../controller/image.ts';
@@ -6,7 +7,6 @@ import { AlterConfigs } from '../../protocol/messages/33-alter-configs.ts';
 import { IncrementalAlterConfigs } from '../../protocol/messages/44-incremental-alter-configs.ts';
 import type { Caller } from '../caller.ts';
 import { alteredBrokerProblem } from '../config/alterations.ts';
-import { brokerConfigDefinition } from '../config/broker-config.ts';
 import { alterLoggers, BROKER_LOGGER_RESOURCE } from '../config/logger-decisions.ts';
 import type { NodeServices } from '../services.ts';
 import { alteredStoreProblem } from './altered-stores.ts';

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type { AclBinding, AclBindingFilter, Admin } from '../../client/admin/admin.ts';
+import type { AclBinding, AclBindingFilter } from '../../client/admin/acls.ts';
+import type { Admin } from '../../client/admin/admin.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { confirmed } from '../kit/confirm.ts';

@@ -1,4 +1,5 @@
-import type { Admin, ConfigChange } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { ConfigChange } from '../../client/admin/configs.ts';
 import type { ScramChange, ScramDescription } from '../../client/admin/credentials.ts';
 import { SCRAM, SCRAM_ITERATIONS_MAX, SCRAM_ITERATIONS_MIN } from '../../security/scram.ts';
 import { UsageError, wholeNumber } from '../../support/usage-error.ts';

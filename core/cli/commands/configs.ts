@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type { Admin, ConfigChange, ConfigEntry, ConfigResource } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { ConfigChange, ConfigEntry, ConfigResource } from '../../client/admin/configs.ts';
 import type { QuotaEntity, QuotaEntityType, QuotaFilterPart } from '../../client/admin/quotas.ts';
 import { oneOf, UsageError } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { ElectionType } from '../../client/admin/admin.ts';
+import type { ElectionType } from '../../client/admin/partitions.ts';
 import { ClientError } from '../../client/client-error.ts';
 import type { TopicPartition } from '../../client/consumer/topic-partition.ts';
 import { oneOf, UsageError, wholeNumber } from '../../support/usage-error.ts';

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type { Admin, FeatureUpdate } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { FeatureUpdate } from '../../client/admin/cluster.ts';
 import { UsageError, wholeNumber } from '../../support/usage-error.ts';
 import { type ClientFlags, jsonFlag, serverFlags, withAdmin } from '../kit/client-options.ts';
 import { command, type Flag, flag, refused } from '../kit/flags.ts';

@@ -1,4 +1,6 @@
-import type { Admin, CommittedOffset, GroupDescription } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { CommittedOffset } from '../../client/admin/group-positions.ts';
+import type { GroupDescription } from '../../client/admin/groups.ts';
 import {
   commitStateOf,
   type GroupOffsets,

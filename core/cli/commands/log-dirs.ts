@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { LogDirDescription } from '../../client/admin/admin.ts';
+import type { LogDirDescription } from '../../client/admin/log-dirs.ts';
 import { partValue } from '../../client/admin/parts.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { type ClientFlags, serverFlags, withAdmin } from '../kit/client-options.ts';

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type { Admin, OffsetSpec } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { OffsetSpec } from '../../client/admin/log-ends.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
 import { UsageError } from '../../support/usage-error.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { NewRaftVoter } from '../../client/admin/admin.ts';
+import type { NewRaftVoter } from '../../client/admin/cluster.ts';
 import { addressText } from '../../ports/address.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { command, flag } from '../kit/flags.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { QuorumDescription, QuorumReplica } from '../../client/admin/admin.ts';
+import type { QuorumDescription, QuorumReplica } from '../../client/admin/cluster.ts';
 import { command, flag } from '../kit/flags.ts';
 import { say, sayJson } from '../kit/output.ts';
 import { type Cell, sayRows } from '../kit/rows.ts';

@@ -1,4 +1,5 @@
-import type { Admin, ReplicaMove } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { ReplicaMove } from '../../client/admin/log-dirs.ts';
 import { replicaKey } from '../../client/admin/log-dirs.ts';
 import { partValue } from '../../client/admin/parts.ts';
 import { ClientError } from '../../client/client-error.ts';

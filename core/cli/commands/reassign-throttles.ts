@@ -1,4 +1,7 @@
-import type { Admin, ConfigChange, ConfigChanges, OngoingReassignment, ReplicaMove } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { ConfigChange, ConfigChanges } from '../../client/admin/configs.ts';
+import type { ReplicaMove } from '../../client/admin/log-dirs.ts';
+import type { OngoingReassignment } from '../../client/admin/partitions.ts';
 import { keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
 import { say } from '../kit/output.ts';
 

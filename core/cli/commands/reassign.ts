@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type { Admin, ReplicaMove } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { ReplicaMove } from '../../client/admin/log-dirs.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/consumer/topic-partition.ts';
 import { UsageError, wholeNumber } from '../../support/usage-error.ts';

@@ -1,4 +1,5 @@
-import type { Admin, ConfigEntry } from '../../client/admin/admin.ts';
+import type { Admin } from '../../client/admin/admin.ts';
+import type { ConfigEntry } from '../../client/admin/configs.ts';
 import type { EligibleLeaders } from '../../client/admin/eligible-leaders.ts';
 import type { PartitionMetadata, TopicMetadata } from '../../client/metadata.ts';
 import { say, sayJson } from '../kit/output.ts';

@@ -1,4 +1,4 @@
-import type { AclBinding, AclBindingFilter } from '../../client/admin/admin.ts';
+import type { AclBinding, AclBindingFilter } from '../../client/admin/acls.ts';
 import {
   AclOperation,
   type AclOperationName,

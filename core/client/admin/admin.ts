@@ -46,21 +46,6 @@ import {
   type TransactionListing,
 } from './transactions.ts';
 
-export type { AclBinding, AclBindingFilter } from './acls.ts';
-export type { ClusterDescription } from './admin-calls.ts';
-export type {
-  FeatureUpdate,
-  NewRaftVoter,
-  QuorumDescription,
-  QuorumReplica,
-} from './cluster.ts';
-export type { ConfigChange, ConfigChanges, ConfigEntry, ConfigResource } from './configs.ts';
-export type { CommittedOffset } from './group-positions.ts';
-export type { GroupDescription, GroupListing } from './groups.ts';
-export type { LogDirDescription, ReplicaMove } from './log-dirs.ts';
-export type { OffsetSpec } from './log-ends.ts';
-export type { ElectionType, OngoingReassignment } from './partitions.ts';
-
 /** A topic to create. */
 export interface NewTopic {
   readonly name: string;

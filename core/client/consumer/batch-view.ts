@@ -1,5 +1,4 @@
-import type { RecordHeader } from '../../protocol/record.ts';
-import type { RecordCursor } from '../../protocol/record-cursor.ts';
+import type { RecordCursor, RecordHeader } from '../../protocol/record-cursor.ts';
 import { WireError } from '../../protocol/wire-error.ts';
 import { ClientError } from '../client-error.ts';
 import type { PartitionState } from './subscription.ts';

@@ -1,7 +1,7 @@
 import { ControlType as Control, type ControlType, decodeControlType } from '../../protocol/control-record.ts';
-import { type Record, type RecordHeader, recordDataOf, recordsOf } from '../../protocol/record.ts';
+import { type Record, recordDataOf, recordsOf } from '../../protocol/record.ts';
 import { batchesIn, type RecordBatch } from '../../protocol/record-batch.ts';
-import { RecordCursor } from '../../protocol/record-cursor.ts';
+import { RecordCursor, type RecordHeader } from '../../protocol/record-cursor.ts';
 import { WireError } from '../../protocol/wire-error.ts';
 import { ClientError } from '../client-error.ts';
 import type { Deserializer } from '../producer/serializers.ts';

@@ -1,6 +1,6 @@
-import type { RecordHeader } from '../../protocol/record.ts';
 import { recordDataOf } from '../../protocol/record.ts';
 import { batchesIn, type RecordBatch } from '../../protocol/record-batch.ts';
+import type { RecordHeader } from '../../protocol/record-cursor.ts';
 import { RecordCursor } from '../../protocol/record-cursor.ts';
 import { ClientError } from '../client-error.ts';
 import type { ConsumerRecord, Deserializers } from '../consumer/fetched-partition.ts';

@@ -1,6 +1,7 @@
 // Tests mqlab's client on Apache Kafka, so that a mistake shared by mqlab's client and broker cannot go unnoticed.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Admin, type LogDirDescription } from '../../client/admin/admin.ts';
+import { Admin } from '../../client/admin/admin.ts';
+import type { LogDirDescription } from '../../client/admin/log-dirs.ts';
 import { ClientError } from '../../client/client-error.ts';
 import { Consumer } from '../../client/consumer/consumer.ts';
 import { SubscriptionPattern } from '../../client/consumer/subscription.ts';

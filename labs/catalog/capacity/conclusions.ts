@@ -1,9 +1,9 @@
 /** Judges claims C80 to C84 by their own arithmetic and by the capacity model. Each verdict states its values. */
 import type { Figures } from '@mqlab/bench/capacity/estimate/figures.ts';
+import { isDisturbed } from '@mqlab/bench/capacity/estimate/figures.ts';
 import { type CapacityInputs, EXAMPLE_INPUTS, PLAN_INPUTS } from '@mqlab/bench/capacity/estimate/inputs.ts';
 import { questionOf } from '@mqlab/bench/capacity/estimate/plan.ts';
 import { ruleOfThumb } from '@mqlab/bench/capacity/estimate/rule-of-thumb.ts';
-import { isDisturbed } from '@mqlab/bench/capacity/measurement/recorded.ts';
 import { HEAP_BYTES } from '@mqlab/bench/capacity/model/constraints.ts';
 import { minimumText } from '@mqlab/bench/capacity/model/minimum.ts';
 import { sizeCluster } from '@mqlab/bench/capacity/model/size-cluster.ts';

@@ -1,10 +1,10 @@
 /** Records one broker's throughput, for plans that are computed on a busy machine. A disturbed run is rejected. */
 
 import type { Figures } from '@mqlab/bench/capacity/estimate/figures.ts';
+import { isDisturbed } from '@mqlab/bench/capacity/estimate/figures.ts';
 import { measureCapacity } from '@mqlab/bench/capacity/measurement/measure.ts';
 import { MEASURE_PLANS } from '@mqlab/bench/capacity/measurement/measure-plans.ts';
 import { figuresOf } from '@mqlab/bench/capacity/measurement/measured-figures.ts';
-import { isDisturbed } from '@mqlab/bench/capacity/measurement/recorded.ts';
 import type { LabRecorder } from '@mqlab/bench/common/measure/recording.ts';
 import { readInput } from '@mqlab/bench/common/records-file/input.ts';
 

@@ -1,6 +1,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { type ConsumerCheck, checkConsumer } from './check-consumer.ts';
+import { checkConsumer } from './check-consumer.ts';
+import type { ConsumerCheck } from './options.ts';
 
 /** A handler that inserts an uppercase ID without deduplicating. */
 function inserting(): ConsumerCheck {

@@ -8,8 +8,6 @@ import { EXHAUSTIVE_RECORDS_MAX, FAULT_KINDS, type PlannedFault, plansOf, single
 import { type Run, Runner } from './runner.ts';
 import { watchSqlite } from './watch-sqlite.ts';
 
-export type { ConsumerCheck };
-
 /** The result of {@link checkConsumer}. */
 export interface ConsumerVerdict {
   /** `inconclusive` means that a single fault was not tried, or that `reset` did not work. `trace` says which. */

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe } from 'vitest';
-import type { ConsumerCheck } from './check-consumer.ts';
 import type { Handler } from './handler.ts';
+import type { ConsumerCheck } from './options.ts';
 import { CLEAR, FIND, MARK, orders, PAY, probe, SCHEMA } from './test/probe.ts';
 
 describe('checkConsumer() on an in-memory store', () => {

@@ -4,8 +4,6 @@ import type { ViolationKind, WarningKind } from './kinds.ts';
 import type { AcceptEntry, Guarantee } from './options.ts';
 import type { Obstacle, Symptom } from './symptom.ts';
 
-export type { ViolationKind };
-
 /** One observed event. A step without `to` is something that happened to `from`. */
 export interface StoryLine {
   readonly text: string;

@@ -3,7 +3,8 @@
  * it.
  */
 import { timeOf } from '@mqlab/core/cli/values/datetime.ts';
-import type { Admin, ConfigChange } from '@mqlab/core/client/admin/admin.ts';
+import type { Admin } from '@mqlab/core/client/admin/admin.ts';
+import type { ConfigChange } from '@mqlab/core/client/admin/configs.ts';
 import { planReset, type ResetTarget, resetGroup } from '@mqlab/core/client/admin/group-reset.ts';
 import { nearestName } from '@mqlab/core/support/spelling.ts';
 import { count, mapOf, object, schemaProblems, string, type TypeOf, variant } from '@mqlab/reports/schema.ts';

@@ -4,7 +4,8 @@
  * In the simulator, the history is identical to the original. Another history and other input records are errors.
  */
 
-import { InputError, nameInput } from '@mqlab/bench/common/records-file/input.ts';
+import { nameInput } from '@mqlab/bench/common/records-file/input.ts';
+import { InputError } from '@mqlab/bench/common/records-file/input-error.ts';
 import { called } from '@mqlab/core/cli/kit/called.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import type { VerdictRow } from '@mqlab/reports/run-data.ts';

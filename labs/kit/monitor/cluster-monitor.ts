@@ -6,8 +6,8 @@
  * unknown. Only the description of a group is kept, with its age.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Admin, GroupDescription, GroupListing } from '@mqlab/core/client/admin/admin.ts';
-import type { GroupType } from '@mqlab/core/client/admin/groups.ts';
+import type { Admin } from '@mqlab/core/client/admin/admin.ts';
+import type { GroupDescription, GroupListing, GroupType } from '@mqlab/core/client/admin/groups.ts';
 import { advanceOf, partitionsOf, totalOf } from '@mqlab/core/client/admin/lag.ts';
 import { partitionKey } from '@mqlab/core/client/consumer/topic-partition.ts';
 import { messageOf } from '@mqlab/core/support/errors.ts';

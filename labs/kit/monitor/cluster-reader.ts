@@ -4,14 +4,11 @@
  *
  * It never modifies the cluster. A partial failure is reported to `onProblem` and does not affect the other results.
  */
-import type {
-  Admin,
-  ClusterDescription,
-  GroupDescription,
-  GroupListing,
-  LogDirDescription,
-} from '@mqlab/core/client/admin/admin.ts';
+import type { Admin } from '@mqlab/core/client/admin/admin.ts';
+import type { ClusterDescription } from '@mqlab/core/client/admin/admin-calls.ts';
 import { describeQuorum } from '@mqlab/core/client/admin/cluster.ts';
+import type { GroupDescription, GroupListing } from '@mqlab/core/client/admin/groups.ts';
+import type { LogDirDescription } from '@mqlab/core/client/admin/log-dirs.ts';
 import { type ItemResults, isUnsupported } from '@mqlab/core/client/admin/parts.ts';
 import { countRecords, type RecordCount } from '@mqlab/core/client/admin/record-counts.ts';
 import { fetchMetadata, topicsIn } from '@mqlab/core/client/admin/topics.ts';

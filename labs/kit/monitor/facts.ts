@@ -1,11 +1,10 @@
 /** The last known state of a cluster, as plain data. */
-import type {
-  ClusterDescription,
-  GroupDescription,
-  LogDirDescription,
-  QuorumDescription,
-} from '@mqlab/core/client/admin/admin.ts';
+
+import type { ClusterDescription } from '@mqlab/core/client/admin/admin-calls.ts';
+import type { QuorumDescription } from '@mqlab/core/client/admin/cluster.ts';
+import type { GroupDescription } from '@mqlab/core/client/admin/groups.ts';
 import type { GroupOffsets } from '@mqlab/core/client/admin/lag.ts';
+import type { LogDirDescription } from '@mqlab/core/client/admin/log-dirs.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
 
 /** The committed offset of a group in a partition, or the start offset of a share group. */

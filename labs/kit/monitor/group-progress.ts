@@ -1,6 +1,6 @@
 /** Computes the lag, owner, rates and trend of a group and of each of its partitions. */
 
-import type { GroupDescription } from '@mqlab/core/client/admin/admin.ts';
+import type { GroupDescription } from '@mqlab/core/client/admin/groups.ts';
 import {
   type CommitState,
   commitStateOf,

@@ -2,7 +2,7 @@
  * Derives the warnings of a cluster, most severe first. Each kind appears once, with the affected resources and the
  * question of the study guide that explains it.
  */
-import type { ClusterDescription } from '@mqlab/core/client/admin/admin.ts';
+import type { ClusterDescription } from '@mqlab/core/client/admin/admin-calls.ts';
 import type { TopicMetadata } from '@mqlab/core/client/metadata.ts';
 import type { Facts } from './facts.ts';
 import type { GroupProgress } from './group-progress.ts';

@@ -9,14 +9,9 @@ import { join } from 'node:path';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { ACK } from '../../check/service/broker-terms.ts';
+import type { ViolationKind } from '../../check/service/kinds.ts';
 import type { CheckProgress } from '../../check/service/options.ts';
-import {
-  CheckSetupError,
-  type ServiceResult,
-  type StoryLine,
-  type TriedFault,
-  type ViolationKind,
-} from '../../check/service/result.ts';
+import { CheckSetupError, type ServiceResult, type StoryLine, type TriedFault } from '../../check/service/result.ts';
 import { type Exercise, InconclusiveError, isOnRabbitmq, TICKET_FAULTS, type Unmet, UnmetError } from './catalog.ts';
 import { errorReasonOf, inconclusiveReasonOf, storyNamesOf } from './observation.ts';
 import { OBSERVATION_WORDS } from './observation-words.ts';

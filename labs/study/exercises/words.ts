@@ -1,6 +1,6 @@
 /** What `mqlab exercise` prints around the text of an exercise. The English table determines the type. */
 import { howToInstall } from '@mqlab/bench/common/programs/install-advice.ts';
-import type { ViolationKind } from '../../check/service/result.ts';
+import type { ViolationKind } from '../../check/service/kinds.ts';
 import { type Exercise, isOnRabbitmq } from './catalog.ts';
 import { RABBITMQ_WORDS } from './rabbitmq-words.ts';
 import type { Lang } from './text.ts';

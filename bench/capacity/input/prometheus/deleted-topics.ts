@@ -4,7 +4,7 @@
  * The model runs all topics at once, each with its own partitions and requests. Six topics that followed each other
  * would cost more than the one that existed at any time. Invariant: the total average rate does not change.
  */
-import { sum } from '../../model/demand.ts';
+import { sum } from '@mqlab/core/support/lists.ts';
 
 /** `average` and `peak` are bytes or records per second. All averages but one cover the whole period. */
 export interface TopicRates {

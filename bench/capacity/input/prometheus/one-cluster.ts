@@ -3,7 +3,8 @@
 import { shellQuoted } from '@mqlab/core/support/shell-word.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { visibleName } from '@mqlab/core/support/visible.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { clustersBy, isClusterLabel, isReplicaLabel, selectedLabels } from '../../../common/prometheus/labels.ts';
 import type { Labels } from '../../../common/prometheus/query.ts';
 import type { Reader } from '../../../common/prometheus/reader.ts';

@@ -5,7 +5,8 @@
  * report CPU time, Fetch requests and idle `BrokerTopicMetrics`. So a broker is a target that has the metrics of a
  * topic, or that has replicated data.
  */
-import { type Bilingual, en, type Part } from '@mqlab/reports/language/bilingual.ts';
+import { en, type Part } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { named, namedLike, type Reader } from '../../../common/prometheus/reader.ts';
 import type { Targets } from './duplicates.ts';
 import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, REQUEST_METRICS, rateOf, TOPIC_METRICS } from './meters.ts';

@@ -5,13 +5,14 @@
  * holds if topics are created or deleted in the period, or if a broker is scraped twice.
  */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { formatQuantity } from '@mqlab/reports/format.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import type { Labels, Query } from '../../../common/prometheus/query.ts';
 import { named, Reader } from '../../../common/prometheus/reader.ts';
 import type { BrokerShares } from '../../model/balance/shares.ts';
-import { sum } from '../../model/demand.ts';
 import { type TopicRates, withoutDeleted } from './deleted-topics.ts';
 import { findTargets } from './duplicates.ts';
 import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, rateOf, TOPIC_METRICS } from './meters.ts';

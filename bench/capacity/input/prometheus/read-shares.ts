@@ -1,8 +1,8 @@
 /** Reads each broker's share of the load in the last complete window, because leaders and replicas move over time. */
 
+import { sum } from '@mqlab/core/support/lists.ts';
 import { namedLike } from '../../../common/prometheus/reader.ts';
 import type { BrokerShares } from '../../model/balance/shares.ts';
-import { sum } from '../../model/demand.ts';
 import { ALL_TOPICS, findMeter, type Meter, PER_TOPIC, rateOf, TOPIC_METRICS } from './meters.ts';
 import type { BrokerMetrics } from './read-cpu.ts';
 

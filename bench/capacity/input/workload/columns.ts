@@ -1,7 +1,8 @@
 /** Recognizes the fields of a topic by the names that spreadsheets and Kafka's settings give them. */
 
 import { secondsPer } from '@mqlab/core/support/units.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { TOPIC_FIELDS, type TopicField } from '../topic-fields.ts';
 
 export type Field = TopicField | 'name';

@@ -1,7 +1,8 @@
 /** Reads cells that are empty or say `n/a` or `-`, and says what they were taken to mean. */
 
 import { isUnlimited, namesMessages } from '@mqlab/core/support/units.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { DEFAULT_BATCHING } from '../../cpu/batching.ts';
 import { PLAN_INPUTS } from '../../estimate/inputs.ts';
 import { flagOf, type TopicField, type TopicTexts } from '../topic-fields.ts';

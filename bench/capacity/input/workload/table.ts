@@ -1,7 +1,8 @@
 /** Reads a workload that a spreadsheet saved: any delimiter, titles above the header, totals, and decimal commas. */
 
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { CsvError } from 'csv-parse/sync';
 import { delimitersOf, type LooseRow, looseRows, STATED_DELIMITER } from '../../../common/records-file/dialect.ts';
 import type { TopicLoad } from '../../model/question.ts';

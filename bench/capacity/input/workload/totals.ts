@@ -6,7 +6,8 @@
  */
 
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { type Bilingual, en } from '@mqlab/reports/language/bilingual.ts';
+import { en } from '@mqlab/reports/language/bilingual.ts';
+import type { Bilingual } from '@mqlab/reports/language/languages.ts';
 import { namesText } from '../../model/words.ts';
 import { RATE_FIELDS, topicOf } from '../topic-fields.ts';
 import { type Row, rowText } from './table.ts';

@@ -1,7 +1,9 @@
 /** Where the replicas of a running cluster are, and the part of its topic's load that each partition has. */
+
+import { sum } from '@mqlab/core/support/lists.ts';
 import { cpuScaleOf, limitCoresOf } from '../../cpu/limit/limit-model.ts';
 import { diskReadsOf, survivorsOf } from '../constraints.ts';
-import { demandOf, isTiered, SEGMENT_SECONDS, sum } from '../demand.ts';
+import { demandOf, isTiered, SEGMENT_SECONDS } from '../demand.ts';
 import type { Question } from '../question.ts';
 
 export interface Disk {

@@ -1,8 +1,8 @@
+import { sum } from '@mqlab/core/support/lists.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assess } from '../../test/placements.ts';
 import { between } from '../../test/questions.ts';
-import { sum } from '../demand.ts';
 import { firstOverloaded } from './fullest.ts';
 import type { Replica } from './placement.ts';
 

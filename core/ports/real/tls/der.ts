@@ -6,8 +6,6 @@
 import { type AsnType, fromBER, Integer, ObjectIdentifier, Primitive } from 'asn1js';
 import { StoreError } from './store-error.ts';
 
-export { StoreError };
-
 export const TAG = {
   INTEGER: 0x02,
   BIT_STRING: 0x03,

@@ -19,8 +19,6 @@ export interface StoreEntries {
   readonly trusted: readonly Buffer[];
 }
 
-export { WRONG_PASSWORD };
-
 const PBES2 = '1.2.840.113549.1.5.13';
 /** Bag attributes: keytool's mark of a trusted entry, and the id that links a certificate to its key. */
 const ENTRY_ATTRIBUTES = ['2.16.840.1.113894.746875.1.1', '1.2.840.113549.1.9.21'];

@@ -1,7 +1,8 @@
 /** Registers a test for each handler: a buggy one must fail in the right way, and a correct one must pass. */
 import { expect, test } from 'vitest';
-import { type ConsumerCheck, checkConsumer } from '../check-consumer.ts';
+import { checkConsumer } from '../check-consumer.ts';
 import type { Handler } from '../handler.ts';
+import type { ConsumerCheck } from '../options.ts';
 
 type Outcome = 'pass' | 'lost' | 'duplicated' | 'stuck';
 type Probe = readonly [name: string, Outcome, inTrace: string, Handler | Partial<ConsumerCheck>];

@@ -2,7 +2,8 @@
 
 import { variantCauseOf } from '../faults/variant-causes.ts';
 import { withTaskRecords } from '../frameworks/cause.ts';
-import { type Cause, causeOf } from '../judge/cause.ts';
+import { causeOf } from '../judge/cause.ts';
+import type { Cause } from '../judge/causes.ts';
 import { scenarioOf } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import { kafka } from './kafka/definition.ts';

@@ -1,7 +1,7 @@
 /** What a broker in `list.ts` has besides its definition: its options, and its part in explaining a violation. */
 
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import type { Case, Cause } from '../judge/cause.ts';
+import type { Case, Cause } from '../judge/causes.ts';
 import type { BrokerEvent, PublishedEvent } from '../judge/history.ts';
 import type { Remainder, Safeguard } from '../judge/safeguards.ts';
 import type { ServiceCheck, StepOptions } from '../options.ts';

@@ -3,7 +3,7 @@
  *
  * Invariant: a cause that is not listed repeats all the work, so a new fix cannot lack its caution by accident.
  */
-import type { Cause } from '../judge/cause.ts';
+import type { Cause } from '../judge/causes.ts';
 
 /** These fixes repeat no committed write, only what leaves the service, such as a publish or a call. */
 const SENDS: readonly Cause[] = [

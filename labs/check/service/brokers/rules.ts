@@ -1,5 +1,5 @@
 /** The words for the causes that are the same on every broker. A rule names no API: a broker's `advice` does. */
-import type { Cause } from '../judge/cause.ts';
+import type { Cause } from '../judge/causes.ts';
 
 /** `question` is the page of the study guide that a diagnosis links to. */
 export type Rule = readonly [question: string, cause: string, fix: string];

@@ -14,10 +14,11 @@ import {
   sourceOf,
   symbolsOf,
 } from '@mqlab/core/registry/avro/compile.ts';
+import { isJsonObject } from '@mqlab/core/registry/json-values.ts';
 import { WorkBudget } from '@mqlab/core/registry/work-budget.ts';
 import type { Type } from 'avsc';
 import { decimalBytes, temporalSample, temporalValue } from './avro-logical.ts';
-import { FieldError, fieldPath, isJsonObject, mapValues, mismatch, numberText, UUID } from './json.ts';
+import { FieldError, fieldPath, mapValues, mismatch, numberText, UUID } from './json.ts';
 import { uuidBytes } from './schemaless.ts';
 
 /** An error captures a stack trace and prints its value. */

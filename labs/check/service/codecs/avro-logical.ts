@@ -1,7 +1,7 @@
 /** Converts dates, times, decimals and UUIDs from the way people write them to their Avro representation. */
 
+import type { JsonObject } from '@mqlab/core/registry/json-values.ts';
 import { DAY_MS } from '@mqlab/core/support/units.ts';
-import type { JsonObject } from './json.ts';
 
 /** The digits after the decimal point of a second. */
 const DIGITS: Readonly<Record<string, number>> = { millis: 3, micros: 6, nanos: 9 };

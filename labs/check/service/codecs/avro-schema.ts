@@ -4,13 +4,14 @@ import { extname } from 'node:path';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { compileAvro } from '@mqlab/core/registry/avro/compile.ts';
 import { inlineAvro, namedTypes } from '@mqlab/core/registry/avro/inline.ts';
+import { isJsonObject, type JsonObject } from '@mqlab/core/registry/json-values.ts';
 import { STEPS_MAX } from '@mqlab/core/registry/limits.ts';
 import { WorkBudget } from '@mqlab/core/registry/work-budget.ts';
 import { attempt } from '@mqlab/core/support/errors.ts';
 import { decodeAvro } from './avro-decode.ts';
 import { encodeAvro } from './avro-encode.ts';
 import { sampleAvro } from './avro-sample.ts';
-import { isJsonObject, type JsonObject, jsonText, parseJson } from './json.ts';
+import { jsonText, parseJson } from './json.ts';
 import type { MessageSchema } from './message-schema.ts';
 import { filesNear, readSchemaFile, selectType } from './schema-files.ts';
 

@@ -6,8 +6,9 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { CheckSetupError } from '../result.ts';
 import { loadAvro } from './avro-schema.ts';
-import { type FormatOptions, openFormats, recordDecoder } from './formats.ts';
+import { type FormatOptions, openFormats } from './formats.ts';
 import { loadProtobuf } from './protobuf-schema.ts';
+import { recordDecoder } from './record-decoder.ts';
 
 const UUID = '7c9e6679-7425-40de-944b-e07fc1f90ae7';
 const cwd = mkdtempSync(join(tmpdir(), 'mqlab-codecs-'));

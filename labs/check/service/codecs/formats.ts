@@ -15,9 +15,6 @@ import { uuidBytes } from './schemaless.ts';
 import { templateText } from './template.ts';
 import { frameHeader } from './wire-format.ts';
 
-export { recordDecoder } from './record-decoder.ts';
-export { sampleFrom } from './sample-topic.ts';
-
 export interface FormatOptions {
   readonly cwd: string;
   /** `FILE[:TYPE]`, an `.avsc` or `.proto` file. */

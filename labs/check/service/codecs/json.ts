@@ -2,8 +2,6 @@
 import { isJsonObject, type JsonObject } from '@mqlab/core/registry/json-values.ts';
 import { isLosslessNumber, isSafeNumber, LosslessNumber, parse, stringify } from 'lossless-json';
 
-export { isJsonObject, type JsonObject };
-
 export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
 /** A number that a double cannot hold is parsed as an object. `numberText` reads both kinds. */

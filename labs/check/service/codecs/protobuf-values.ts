@@ -4,20 +4,12 @@
  * The input is ProtoJSON, with field names in either spelling. A `bytes` field also takes a UUID or plain text, so that
  * it can hold an id. The output shows such fields as text too, where ProtoJSON would hide an id in base64.
  */
+
+import { isJsonObject, type JsonObject } from '@mqlab/core/registry/json-values.ts';
 import { isEnum, isMessage } from '@mqlab/core/registry/protobuf/parse.ts';
 import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
-import {
-  bare,
-  FieldError,
-  fieldPath,
-  isJsonObject,
-  type JsonObject,
-  mapValues,
-  mismatch,
-  numberText,
-  UUID,
-} from './json.ts';
+import { bare, FieldError, fieldPath, mapValues, mismatch, numberText, UUID } from './json.ts';
 import { readSchemaless, uuidBytes } from './schemaless.ts';
 
 /** The well-known types have their own JSON forms. */

@@ -3,7 +3,7 @@ import { Producer } from '@mqlab/core/client/producer/producer.ts';
 import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { startBroker } from '@mqlab/core/testing/test-cluster.ts';
 import { expect, onTestFinished, test } from 'vitest';
-import { sampleFrom } from './formats.ts';
+import { sampleFrom } from './sample-topic.ts';
 import { suggestTemplates } from './suggest.ts';
 
 const UUIDS = ['7c9e6679-7425-40de-944b-e07fc1f90ae7', '16fd2706-8baf-433b-82eb-8c7fada847da'];

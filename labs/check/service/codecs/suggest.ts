@@ -1,10 +1,11 @@
 /** Derives the templates of a check from sampled records. */
 import type { ConsumerRecord } from '@mqlab/core/client/consumer/fetched-partition.ts';
+import { isJsonObject } from '@mqlab/core/registry/json-values.ts';
 import { attempt } from '@mqlab/core/support/errors.ts';
 import { fixedFormatOf } from '../id-formats.ts';
 import { MASK } from '../protocols/masking.ts';
 import { idScore, likeliest } from './id-field.ts';
-import { bare, isJsonObject, jsonText, mapLeaves, numberText, parseJson, UUID } from './json.ts';
+import { bare, jsonText, mapLeaves, numberText, parseJson, UUID } from './json.ts';
 import { isText, protobufFields, schemalessText } from './schemaless.ts';
 import { splitFrame } from './wire-format.ts';
 

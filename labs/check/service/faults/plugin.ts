@@ -21,8 +21,9 @@
 import type { Dose, Owing } from '../judge/coverage.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 import type { Wording } from '../phrases/sentence.ts';
+import type { Action } from '../rig/action.ts';
 import type { Capability } from '../rig/broker-facts.ts';
-import type { Action, Call } from '../rig/conversation.ts';
+import type { Call } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Concern, Settings } from '../rig/setup.ts';

@@ -1,10 +1,9 @@
 /** The steps that several faults share, and what they record for the story. */
 
-import { isToBroker } from '../broker-terms.ts';
+import { COMMIT_APIS, isToBroker } from '../broker-terms.ts';
 import { eventsOf } from '../judge/history.ts';
 import type { RequestName, When } from '../phrases/parts.ts';
 import type { Deed } from '../phrases/sentence.ts';
-import { COMMIT_APIS } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { awaitEffects, isMissing, readEffects } from '../rig/readings.ts';

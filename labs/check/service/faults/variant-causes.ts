@@ -1,5 +1,5 @@
 /** The causes that only a variant of a fault shows. It reads only a history. */
-import type { Case, Cause } from '../judge/cause.ts';
+import type { Case, Cause } from '../judge/causes.ts';
 import { hasFailed } from '../judge/disturbances.ts';
 import { isAnonymous, isCall, shapeOf } from '../judge/failed-calls.ts';
 import { eventsOf, finalReadOf, scenarioOf } from '../judge/history.ts';

@@ -1,5 +1,5 @@
 /** Recognizes a task that was dropped because its framework could not record it. */
-import type { Case, Cause } from '../judge/cause.ts';
+import type { Case, Cause } from '../judge/causes.ts';
 import { isAnonymous, isCall, isRejected } from '../judge/failed-calls.ts';
 import { focused } from '../judge/focus.ts';
 import { type Event, eventsOf, type History } from '../judge/history.ts';

@@ -1,7 +1,7 @@
 /** What mqlab knows about a framework, which owns the consumer loop so that its users never call the client. */
 
 import type { BrokerName } from '../broker-terms.ts';
-import type { Cause } from '../judge/cause.ts';
+import type { Cause } from '../judge/causes.ts';
 import type { Remainder, Safeguard } from '../judge/safeguards.ts';
 
 export interface Framework {

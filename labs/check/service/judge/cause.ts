@@ -3,8 +3,7 @@
 import { destinationIn, isPublish } from '../broker-terms.ts';
 import { avoidableCauseOf } from './avoidable.ts';
 import { blockerOf } from './blocker.ts';
-import type { Case, Cause, EffectCause, QueueCause } from './causes.ts';
-import type { Habits } from './context.ts';
+import type { Case, Cause } from './causes.ts';
 import { isErased, isLocated, overwrittenIn } from './erasure.ts';
 import { isExtraWrite, isUndone } from './extra-write.ts';
 import {
@@ -22,8 +21,6 @@ import { ledgerOf } from './ledger.ts';
 import { hasConcurrentWork, hasEarlyUpdate, hasLostUpdate } from './overlap.ts';
 import { premised } from './premises.ts';
 import { isFailure, mayHaveMarked, supported } from './support.ts';
-
-export type { Case, Cause, EffectCause, Habits, QueueCause };
 
 const BASIC_KINDS: Readonly<Record<string, string>> = {
   'server-error': 'dependency-error',

@@ -7,7 +7,7 @@
  * - A run never waits for an effect that may be lost or is set aside. Its loss is sure only if a later run, after the
  *   time that a live check would have waited, still lacks it.
  */
-import type { ViolationKind } from '../result.ts';
+import type { ViolationKind } from '../kinds.ts';
 import { type Acceptance, hasEffects, isAccepted } from './accepted.ts';
 import type { LateWait } from './context.ts';
 import { concluded, effectFindingsIn, isAlike, readingsIn } from './deviations.ts';

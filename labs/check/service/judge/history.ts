@@ -32,8 +32,6 @@ export interface Records extends Lane {
   readonly shift?: number;
 }
 
-export type { Acknowledgement, Departure };
-
 /** What happened to messages in the broker. `../brokers/` derives these events, and words them. */
 export type BrokerEvent = Records &
   /** `committed` is set if the instance read below this offset, although it could know that it was committed. */

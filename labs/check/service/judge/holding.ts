@@ -9,8 +9,6 @@ import type { Routine, Write } from './context.ts';
 import { isAnonymous, isCall, serviceOf, stepOf } from './failed-calls.ts';
 import { covers, type History, type Slot, slotsOf } from './history.ts';
 
-export type { Routine, Write };
-
 export const NO_ROUTINE: Routine = routineOf([], null, false);
 
 interface Evidence {

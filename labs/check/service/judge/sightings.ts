@@ -1,11 +1,13 @@
 /** Groups the findings of a history by kind, and decides what each group amounts to. */
 
 import { groupBy } from '@mqlab/core/support/lists.ts';
-import type { ViolationKind, Warning } from '../result.ts';
+import type { ViolationKind } from '../kinds.ts';
+import type { Warning } from '../result.ts';
 import { MISSING } from '../stores/effect.ts';
 import { wordsOf } from '../text/words.ts';
+import type { Promises } from './context.ts';
 import { eventsOf, finalReadOf, type History, scenarioOf } from './history.ts';
-import { type Finding, type Promises, violationsOf } from './verdict.ts';
+import { type Finding, violationsOf } from './verdict.ts';
 
 /** By kind of fault: its warning, and the consequences that can be a policy. `absence` is a missing effect. */
 const TOLERATED: Readonly<Record<string, readonly [Warning['kind'], ...(ViolationKind | 'absence')[]]>> = {

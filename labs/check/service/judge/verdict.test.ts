@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import type { Promises, Write } from './context.ts';
 import { coverageOf, guaranteesOf, leftOutDoses } from './coverage.ts';
 import type { EffectReading, MessageState } from './history.ts';
-import { mayBeHeld, routineOf, stepsIn, type Write } from './holding.ts';
+import { mayBeHeld, routineOf, stepsIn } from './holding.ts';
 import { history, keyed, message, stallAt, total } from './test/histories.ts';
-import { deviationsOf, type Promises, violationsOf } from './verdict.ts';
+import { deviationsOf, violationsOf } from './verdict.ts';
 
 const verdict = (messages: MessageState[], effects: EffectReading[], promises?: Promises) =>
   violationsOf(history([], messages, effects), promises).map(({ kind, ids }) => `${kind} ${ids.join()}`);

@@ -7,7 +7,7 @@
  * - A message without an acknowledgement must have all of its effects or none. An aborted one must have none.
  */
 
-import type { ViolationKind } from '../result.ts';
+import type { ViolationKind } from '../kinds.ts';
 import { MISSING } from '../stores/effect.ts';
 import { isAccepted } from './accepted.ts';
 import type { Promises } from './context.ts';
@@ -15,8 +15,6 @@ import { type EffectReading, eventsOf, finalReadOf, type History, type MessageSt
 import { idsWith, type JudgedMessage, ledgerOf, messagesOf } from './ledger.ts';
 import { TOLERANCE } from './tally.ts';
 import { deviationOf } from './total.ts';
-
-export type { Promises };
 
 /** Most severe first. */
 const KINDS: readonly ViolationKind[] = ['lost', 'stuck', 'aborted', 'duplicated', 'reordered', 'slow'];

@@ -5,8 +5,6 @@ import type { Scenario } from '../faults/plugin.ts';
 import type { CallEvent } from '../judge/failed-calls.ts';
 import type { Suspicion } from '../judge/suspicions.ts';
 
-export type { FaultKind } from '../faults/list.ts';
-
 export type Fault = Scenario;
 
 export const NO_FAULT: Fault = { kind: 'none', point: '' };

@@ -13,8 +13,6 @@ export interface HttpRequest {
   readonly body: Buffer;
 }
 
-export type { HttpResponse };
-
 export interface ApiError extends TransientError {
   /** What the client gets. The server gets the request only if the error `isAfterWork`. */
   response(): HttpResponse;

@@ -1,6 +1,6 @@
 /** The transient errors of HTTP/1.1. The proxy sends them itself, as a gateway does. */
-import { type HttpResponse, httpResponse } from './http-api.ts';
-import { type ListedError, type Request, WORK } from './protocol.ts';
+import { httpResponse } from './http-api.ts';
+import { type HttpResponse, type ListedError, type Request, WORK } from './protocol.ts';
 
 export interface HttpError extends ListedError {
   readonly status: number;

@@ -1,7 +1,7 @@
 /** Reads and writes the heads and bodies of HTTP/1.1. A reader returns null if its input is incomplete. */
 import { STATUS_CODES } from 'node:http';
-import type { HttpResponse } from './http-api.ts';
 import { type Headers, headersOf } from './http-message.ts';
+import type { HttpResponse } from './protocol.ts';
 import { checkedSize } from './protocol.ts';
 
 const HEAD_BYTES_MAX = 64 * 1024;

@@ -6,7 +6,7 @@
  */
 
 import { attempt } from '@mqlab/core/support/errors.ts';
-import { type ApiError, type HttpApi, type HttpResponse, httpRequestOf, type Operation } from './http-api.ts';
+import { type ApiError, type HttpApi, httpRequestOf, type Operation } from './http-api.ts';
 import { gatewayError, HTTP_ERRORS } from './http-errors.ts';
 import {
   contentLength,
@@ -25,6 +25,7 @@ import {
 import { contentOf, describeHttp, responseText } from './http-message.ts';
 import {
   FRAME_BYTES_MAX,
+  type HttpResponse,
   type Protocol,
   type Replacement,
   type Request,

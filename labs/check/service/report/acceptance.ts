@@ -7,8 +7,8 @@ import { hasEffects } from '../judge/accepted.ts';
 import { withoutColumns } from '../judge/columns.ts';
 import type { AcceptEntry } from '../options.ts';
 import type { AcceptResult, ServiceResult, Violation } from '../result.ts';
-import { counted } from '../rig/effect-source.ts';
 import { HAS_EFFECT, hasFaults } from '../setup/accept.ts';
+import { counted } from '../text/words.ts';
 
 type Subject = Omit<AcceptEntry, 'reason'>;
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { BROKERS } from '../brokers/list.ts';
 import { repeatedByFixOf } from '../brokers/repeats.ts';
-import type { Cause, EffectCause } from '../judge/cause.ts';
+import type { Cause, EffectCause } from '../judge/causes.ts';
 import { type EffectReading, type EventData, scenarioOf } from '../judge/history.ts';
 import { sightingsIn } from '../judge/sightings.ts';
 import { history, keyed, message, total } from '../judge/test/histories.ts';

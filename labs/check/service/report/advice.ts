@@ -6,7 +6,7 @@ import { GENERAL_RULES, type Rule } from '../brokers/rules.ts';
 import { GENERAL_RULES_ZH, type RuleZh } from '../brokers/rules.zh.ts';
 import type { FrameworkAdvice } from '../frameworks/framework.ts';
 import { FRAMEWORKS } from '../frameworks/list.ts';
-import type { Cause } from '../judge/cause.ts';
+import type { Cause } from '../judge/causes.ts';
 import type { Safeguard } from '../judge/safeguards.ts';
 import { SERVERS } from '../stores/list.ts';
 

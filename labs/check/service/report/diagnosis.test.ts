@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { causeOf, type Habits } from '../judge/cause.ts';
+import { causeOf } from '../judge/cause.ts';
+import type { Habits } from '../judge/context.ts';
 import type { EventData } from '../judge/history.ts';
 import { mustRepeat, sightingsOf } from '../judge/sightings.ts';
 import { history, keyed, message, stallAt, total } from '../judge/test/histories.ts';

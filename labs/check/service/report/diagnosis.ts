@@ -8,7 +8,8 @@ import { repeatedByFixOf } from '../brokers/repeats.ts';
 import { ATOMIC } from '../brokers/rules.ts';
 import { ATOMIC as ATOMIC_ZH } from '../brokers/rules.zh.ts';
 import { avoidableCauseOf } from '../judge/avoidable.ts';
-import { type Cause, type EffectCause, isTopic } from '../judge/cause.ts';
+import { isTopic } from '../judge/cause.ts';
+import type { Cause, EffectCause } from '../judge/causes.ts';
 import { withoutColumns } from '../judge/columns.ts';
 import { unnoticedWriteOf } from '../judge/failed-calls.ts';
 import { brokerIn, finalReadOf, type History, scenarioOf } from '../judge/history.ts';
@@ -22,8 +23,6 @@ import type { Violation } from '../result.ts';
 import { fixOf, idempotenceOf, RULES, ruleOf } from './advice.ts';
 import { mailFixOf } from './mail-advice.ts';
 import { about, cautionFor, remediesFor } from './remedies.ts';
-
-export { QUESTIONS } from './advice.ts';
 
 /** The fixes for these causes deduplicate by id. */
 const BY_ID: readonly Cause[] = ['marked-early', 'no-deduplication', 'redelivered', 'repeated-call', 'two-instances'];

@@ -1,7 +1,7 @@
 /** What a result says about the data that the stores had before the check. */
 import type { ChangedEntries, ServiceResult } from '../result.ts';
-import { counted } from '../rig/effect-source.ts';
 import type { Rig } from '../rig/rig.ts';
+import { counted } from '../text/words.ts';
 
 const COLLECTIONS_SHOWN_MAX = 5;
 const COLUMNS_SHOWN_MAX = 4;

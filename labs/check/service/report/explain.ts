@@ -1,7 +1,7 @@
 /** The part of a violation or a warning that follows from its history alone. */
 
 import { pluginOf } from '../faults/list.ts';
-import type { EffectCause } from '../judge/cause.ts';
+import type { EffectCause } from '../judge/causes.ts';
 import { scenarioOf } from '../judge/history.ts';
 import {
   hasWrongValue,

@@ -3,7 +3,7 @@
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { MAIL_STUB } from '../discovery/mail/servers.ts';
-import type { Cause } from '../judge/cause.ts';
+import type { Cause } from '../judge/causes.ts';
 import { eventsOf, finalReadOf } from '../judge/history.ts';
 import { isMail, isMailRequest } from '../judge/mail.ts';
 import type { Sighting } from '../judge/sightings.ts';

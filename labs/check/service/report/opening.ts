@@ -1,7 +1,7 @@
 /** What follows the verdict at the top of every result: what to do, and where the coverage has gaps. */
 
 import type { ServiceResult, TriedFault } from '../result.ts';
-import { counted } from '../rig/effect-source.ts';
+import { counted } from '../text/words.ts';
 import { nextStep } from './acceptance.ts';
 import { isNarrowed, kindOf, kindsText } from './fault-words.ts';
 import { stepAfterRepeats } from './remedies.ts';

@@ -3,7 +3,7 @@ import type { Language } from '@mqlab/reports/language/languages.ts';
 import { PHRASES } from '../phrases/phrases.ts';
 import { channelOf } from '../plan/fault.ts';
 import type { EffectResult, ServiceResult, TriedFault, Violation, Warning } from '../result.ts';
-import { counted } from '../rig/effect-source.ts';
+import { counted } from '../text/words.ts';
 import { acceptanceLines, entriesToPaste } from './acceptance.ts';
 import { backgroundOf } from './background.ts';
 import { type Block, type Field, folded, section, type Tone, withoutEmpty } from './blocks.ts';

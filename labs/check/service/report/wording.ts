@@ -9,7 +9,7 @@ import { PHRASES } from '../phrases/phrases.ts';
 import { isFaultless as onlyLoads } from '../plan/fault.ts';
 import type { EffectResult, RetryPolicy, ServiceResult, Violation } from '../result.ts';
 import { IGNORED } from '../rig/accounts.ts';
-import { counted } from '../rig/effect-source.ts';
+import { counted } from '../text/words.ts';
 import { kindOf, kindsText } from './fault-words.ts';
 import { listOf, repeatedIn } from './remedies.ts';
 import { mentions } from './story-line.ts';

@@ -1,4 +1,4 @@
-import type { TransientError } from '../stores/transient-errors.ts';
+import type { TransientError } from '../protocols/protocol.ts';
 
 /**
  * What happens to a request. A promise holds it until it resolves.

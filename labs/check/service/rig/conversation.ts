@@ -5,7 +5,7 @@
  * point, and the interceptors decide what happens to it.
  */
 
-import { type BrokerName, type BrokerProtocol, COMMIT_APIS, IMPLIED_BROKER } from '../broker-terms.ts';
+import { type BrokerName, type BrokerProtocol, IMPLIED_BROKER } from '../broker-terms.ts';
 import { CLOCK, type Clock } from '../clock.ts';
 import type { Event, EventData, FaultEvent } from '../judge/history.ts';
 import type { BrokerCast } from '../phrases/parts.ts';
@@ -39,8 +39,6 @@ const FAILURES_MAX = 5000;
 const USUAL_CALLS_MAX = 1000;
 const LOG_LINES_MAX = 300;
 const LOG_CHARACTERS_MAX = 1000;
-
-export { type Action, COMMIT_APIS };
 
 export interface Call {
   readonly instance: Instance;

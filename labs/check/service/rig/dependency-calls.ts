@@ -5,12 +5,13 @@
  * ids: that of its connection inside a transaction, and otherwise that of the instance.
  */
 import { createHash } from 'node:crypto';
+import type { Write } from '../judge/context.ts';
 import { hasOverlap } from '../judge/failed-calls.ts';
 import type { RequestEvent } from '../judge/history.ts';
-import type { Write } from '../judge/holding.ts';
 import { combined, type Request, type Response, type Role, WORK } from '../protocols/protocol.ts';
 import type { Decoder } from '../stores/detect.ts';
-import type { Action, Call, Conversation } from './conversation.ts';
+import type { Action } from './action.ts';
+import type { Call, Conversation } from './conversation.ts';
 import type { Excuses } from './excuses.ts';
 import { effectTextOf } from './http-effect.ts';
 import type { Instance } from './instance.ts';

@@ -4,8 +4,6 @@ import type { Applied } from '../judge/history.ts';
 import { counted } from '../text/words.ts';
 import type { Message } from './messages.ts';
 
-export { counted };
-
 /** The largest `--backlog` and its repeats fit. */
 const EFFECTS_MAX = 1_000_000;
 const CHARACTERS_MAX = 128 * 1024 * 1024;

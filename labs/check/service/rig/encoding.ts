@@ -22,7 +22,8 @@ export async function openEncoding(settings: Settings, conversation: Conversatio
   const registry = hasRegistry ? await (await import('@mqlab/core/registry/registry.ts')).startRegistry({}) : undefined;
   const close = async (): Promise<void> => registry?.stop();
   try {
-    const { openFormats, recordDecoder } = await import('../codecs/formats.ts');
+    const { openFormats } = await import('../codecs/formats.ts');
+    const { recordDecoder } = await import('../codecs/record-decoder.ts');
     const schemas = [...new Set([settings.schema, ...steps.map(({ schema }) => schema)])].flatMap((each) => each ?? []);
     conversation.decode = await recordDecoder({ ...(registry && { registry }), cwd, schemas });
     const formats = new Map<Step, Formats>();

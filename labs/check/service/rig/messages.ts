@@ -10,7 +10,7 @@ import { type InputRecord, readInput } from '@mqlab/bench/common/records-file/in
 import type { Random } from '@mqlab/core/ports/random.ts';
 import { realRandom } from '@mqlab/core/ports/real/random.ts';
 import { fixedFormatOf, isFixedFormat, newFixedId } from '../id-formats.ts';
-import type { Write } from '../judge/holding.ts';
+import type { Write } from '../judge/context.ts';
 import type { Lens } from '../stores/collection.ts';
 import { Census } from '../stores/existing/census.ts';
 import { IdPattern, similarId } from './id-pattern.ts';

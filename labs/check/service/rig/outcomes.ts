@@ -3,8 +3,9 @@
  *
  * Invariant: a message has an outcome only if it has that outcome's marks. A missing effect alone is never excused.
  */
+
+import type { Write } from '../judge/context.ts';
 import type { Applied } from '../judge/history.ts';
-import type { Write } from '../judge/holding.ts';
 import { EVICTED } from '../stores/effect.ts';
 import type { EffectSource } from './effect-source.ts';
 import type { Message } from './messages.ts';

@@ -5,16 +5,15 @@ import type { Applied } from '../judge/history.ts';
 import { mayBeHeld } from '../judge/holding.ts';
 import * as tally from '../judge/tally.ts';
 import { append } from '../stores/collection.ts';
+import { counted } from '../text/words.ts';
 import { READ_INTERVAL_MS_MAX, readPauseMsOf } from '../timing.ts';
-import { counted, type Effect, type EffectSource, nameOf, type Reading } from './effect-source.ts';
+import { type Effect, type EffectSource, nameOf, type Reading } from './effect-source.ts';
 import { guaranteeOf } from './expectations.ts';
 import type { Message } from './messages.ts';
 import type { Rig } from './rig.ts';
 import { isTotal, type Total } from './totals.ts';
 
 const TEXT_CHARACTERS_MAX = 80;
-
-export type { Reading };
 
 export interface Readings extends ReadonlyMap<EffectSource, Reading> {
   /** How much each total has grown since its checkpoint. */

@@ -1,23 +1,26 @@
 /** The databases that mqlab reads itself, and the effects that it has learned in them. */
 
 import { resolve } from 'node:path';
-import type { Write } from '../judge/holding.ts';
+import type { Write } from '../judge/context.ts';
 import { countIn, isAmong, nameOfAll } from '../stores/alternatives.ts';
 import { audit } from '../stores/audit.ts';
 import type { Collection } from '../stores/collection.ts';
-import { collectionIn, type Measurement, type Reading, usageIn, withUnit } from '../stores/effect.ts';
+import { collectionOf, type Lens, type Snapshot } from '../stores/collection.ts';
 import {
   type Batch,
+  collectionIn,
   type Learned,
-  type LearnOptions,
-  learn,
   type Masked,
-  measure,
+  type Measurement,
+  type Reading,
   type StateEffect,
-} from '../stores/learn.ts';
+  usageIn,
+  withUnit,
+} from '../stores/effect.ts';
+import { type LearnOptions, learn, measure } from '../stores/learn.ts';
 import { apiAt } from '../stores/login.ts';
 import { type NewWrite, newWritesIn } from '../stores/new-writes.ts';
-import { collectionOf, type Lens, type Snapshot, State, type StoreTarget } from '../stores/state.ts';
+import { State, type StoreTarget } from '../stores/state.ts';
 import { isSameTable } from './background.ts';
 import type { Conversation } from './conversation.ts';
 import type { Effect, EffectSource } from './effect-source.ts';

@@ -1,11 +1,12 @@
 /** Gives the messages of one run, and fires its fault when the service reaches the point. */
-import { isPlainCommit } from '../broker-terms.ts';
+import { COMMIT_APIS, isPlainCommit } from '../broker-terms.ts';
 import { pluginOf } from '../faults/list.ts';
 import { BUSY_COMMIT, isWorkload, type Moment, type Scene, TIMED, TRAFFIC } from '../faults/plugin.ts';
 import { COMMIT_WAIT_MS, type Search } from '../faults/profile.ts';
 import { ANY_WRITE, isPositional, mayWrite, writesOrCommits } from '../faults/writes.ts';
 import { channelOf, type Fault } from '../plan/fault.ts';
-import { type Action, type Call, COMMIT_APIS, type Interceptor } from '../rig/conversation.ts';
+import type { Action } from '../rig/action.ts';
+import type { Call, Interceptor } from '../rig/conversation.ts';
 import type { Instance } from '../rig/instance.ts';
 import type { Message } from '../rig/messages.ts';
 import { isMissing, readEffects } from '../rig/readings.ts';

@@ -17,20 +17,23 @@ import { appliedOf, type Readings, readEffects } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { isTotal, type Total } from '../rig/totals.ts';
 import { alternativesIn } from '../stores/alternatives.ts';
+import type { Collection, Snapshot } from '../stores/collection.ts';
 import { editsBetween } from '../stores/difference.ts';
+import type { Subject } from '../stores/effect.ts';
 import {
+  type Batch,
   collectionIn,
   entriesOf,
   type Learned,
   type Reading,
+  type StateEffect,
   setAside,
   UNSTEADY,
   unaccounted,
   usageIn,
 } from '../stores/effect.ts';
-import { type Batch, growthOf, measure, type StateEffect } from '../stores/learn.ts';
+import { growthOf, measure } from '../stores/learn.ts';
 import { isFailureRecord } from '../stores/names.ts';
-import type { Collection, Snapshot, Subject } from '../stores/state.ts';
 import { judgedNames, listBackground } from './accounting.ts';
 import { beforeStall } from './before-stall.ts';
 import { noEffectsError } from './explain-setup.ts';

@@ -1,8 +1,9 @@
 /** Tells a message that the service has decided differently from one that it has left unfinished. */
+
+import type { Write } from '../judge/context.ts';
 import { hasFailed } from '../judge/disturbances.ts';
 import { isCall } from '../judge/failed-calls.ts';
 import { eventsOf, type History, scenarioOf } from '../judge/history.ts';
-import type { Write } from '../judge/holding.ts';
 import { redeliveredIdsIn } from '../judge/overlap.ts';
 import { labelOf } from '../protocols/text.ts';
 import { isSameTable } from '../rig/background.ts';

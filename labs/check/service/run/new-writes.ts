@@ -5,9 +5,9 @@ import { isIgnored } from '../rig/expectations.ts';
 import { readingOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Total } from '../rig/totals.ts';
+import type { Snapshot } from '../stores/collection.ts';
 import { collectionIn, placesOf } from '../stores/effect.ts';
 import { isLog, isValuable, mentionsFault } from '../stores/names.ts';
-import type { Snapshot } from '../stores/state.ts';
 import { judgedNames, whyNoOutput } from './accounting.ts';
 import { candidatesOf } from './traffic.ts';
 

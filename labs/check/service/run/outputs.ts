@@ -1,12 +1,13 @@
 /** Learns what one message sends to topics and HTTP routes: records and requests with its id, or a number without. */
 import { destinationIn } from '../broker-terms.ts';
 import { BACKGROUND } from '../rig/background.ts';
-import { counted, type EffectSource, nameOf } from '../rig/effect-source.ts';
+import { type EffectSource, nameOf, type Reading } from '../rig/effect-source.ts';
 import type { Message } from '../rig/messages.ts';
-import { finalTextOf, type Reading, readingOf } from '../rig/readings.ts';
+import { finalTextOf, readingOf } from '../rig/readings.ts';
 import type { Rig } from '../rig/rig.ts';
 import { fitAmount } from '../stores/amounts.ts';
 import { AT_STARTUP, setAside, unaccounted } from '../stores/effect.ts';
+import { counted } from '../text/words.ts';
 import { whyNoOutput } from './accounting.ts';
 import { candidatesOf } from './traffic.ts';
 

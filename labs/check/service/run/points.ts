@@ -5,10 +5,11 @@
  */
 
 import { groupBy } from '@mqlab/core/support/lists.ts';
+import { COMMIT_APIS } from '../broker-terms.ts';
 import { isWork, type ObservedPoint, type Written } from '../faults/profile.ts';
 import { isPositional, mayWrite } from '../faults/writes.ts';
 import { eventsOf, type History } from '../judge/history.ts';
-import { type Call, COMMIT_APIS } from '../rig/conversation.ts';
+import type { Call } from '../rig/conversation.ts';
 import type { Message } from '../rig/messages.ts';
 import { middlesOf } from './injection.ts';
 import { choosePositions, needsPositions } from './positions.ts';

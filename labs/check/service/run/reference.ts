@@ -7,7 +7,7 @@
 import { groupBy } from '@mqlab/core/support/lists.ts';
 import { FULL_SIZE, type Search } from '../faults/profile.ts';
 import type { Message } from '../rig/messages.ts';
-import { changedBetween } from '../stores/state.ts';
+import { changedBetween } from '../stores/collection.ts';
 import { TIMER_MS } from '../timing.ts';
 import { giveStepByStep } from './control.ts';
 import { differencesOf } from './differences.ts';

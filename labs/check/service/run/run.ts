@@ -64,8 +64,6 @@ interface RunOptions {
   readonly isControl?: boolean;
 }
 
-export { UnreadableError } from '../rig/readings.ts';
-
 export function fullSizeOf(fault: Fault, search: Search): number {
   const { kind, point } = fault;
   if (point.startsWith(TIMED) || point === BUSY_COMMIT) return search.profile.timed.size;

@@ -5,7 +5,7 @@ import type { Search } from '../faults/profile.ts';
 import { CheckSetupError } from '../result.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import type { Rig } from '../rig/rig.ts';
-import { changedBetween, type Snapshot } from '../stores/state.ts';
+import { changedBetween, type Snapshot } from '../stores/collection.ts';
 import { HANDLER_SILENCE_MS, STEP_MS } from '../timing.ts';
 import { bypassesOf } from './bypasses.ts';
 

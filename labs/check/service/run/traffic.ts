@@ -15,9 +15,9 @@ import { isIgnored } from '../rig/expectations.ts';
 import type { Message } from '../rig/messages.ts';
 import type { Rig } from '../rig/rig.ts';
 import type { Collection, Entry } from '../stores/collection.ts';
+import { changedBetween, type Snapshot } from '../stores/collection.ts';
 import { columnsIn, type Edit, editsBetween } from '../stores/difference.ts';
 import { collectionIn, nameOf as partOf } from '../stores/effect.ts';
-import { changedBetween, type Snapshot } from '../stores/state.ts';
 import { BURST_MS, HANDLER_SILENCE_MS, TIMER_MS } from '../timing.ts';
 
 /** What one look has found in a table or an output. */

@@ -8,8 +8,9 @@ import type { ServiceCheck } from '../options.ts';
 import type { ServiceResult } from '../result.ts';
 import type { Choices } from './choices.ts';
 import { HistoryCollector } from './collector.ts';
-import { historyText, parseHistory, type SavedHistory, sealedText } from './format.ts';
+import { historyText, parseHistory, sealedText } from './format.ts';
 import { type Judgment, judgeAgain } from './judge-again.ts';
+import type { SavedHistory } from './saved-history.ts';
 
 type Handler = (service: Service, id: string, isNew: boolean) => Promise<unknown>;
 

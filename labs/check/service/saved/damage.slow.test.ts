@@ -4,8 +4,9 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CheckSetupError } from '../result.ts';
-import { historyText, parseHistory, type SavedHistory, sealedText } from './format.ts';
+import { historyText, parseHistory, sealedText } from './format.ts';
 import { judgeAgain } from './judge-again.ts';
+import type { SavedHistory } from './saved-history.ts';
 import { kept } from './test/kept.ts';
 import { mutated, type Path, placesIn, REMOVALS, REPLACEMENTS } from './test/mutants.ts';
 

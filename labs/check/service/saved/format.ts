@@ -14,8 +14,6 @@ import { flawOfContent } from './consistency.ts';
 import { FAMILY, type SavedHistory, type SavedRun, SCHEMA } from './saved-history.ts';
 import { flawOfStructure } from './structure.ts';
 
-export type { SavedHistory };
-
 /** Half of what `--judge` reads at most. A history grows if it is indented, or saved as UTF-16. */
 const WRITTEN_BYTES_MAX = 64 * MIB;
 const TOO_LARGE = 'A run that the report shows was too large to save.';

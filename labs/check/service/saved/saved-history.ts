@@ -1,5 +1,5 @@
 /** The content of the history file that is saved beside a report. README.md describes it. */
-import type { EffectCause } from '../judge/cause.ts';
+import type { EffectCause } from '../judge/causes.ts';
 import type { Deviation, KeptRun } from '../judge/evidence.ts';
 import type { EffectReading } from '../judge/history.ts';
 import type { AcceptResult, OverdueMessage, ServiceLimit, UnjudgedWrite, Violation, Warning } from '../result.ts';

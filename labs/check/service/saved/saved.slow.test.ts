@@ -7,8 +7,9 @@ import { keyed } from '../judge/test/histories.ts';
 import { maskSecrets } from '../protocols/masking.ts';
 import { violationLine } from '../report/wording.ts';
 import { masked } from '../secrets/data.ts';
-import { historyText, parseHistory, type SavedHistory } from './format.ts';
+import { historyText, parseHistory } from './format.ts';
 import { judgeAgain } from './judge-again.ts';
+import type { SavedHistory } from './saved-history.ts';
 import { DIRECTORY, kept, resultOf } from './test/kept.ts';
 
 const NAMES = readdirSync(DIRECTORY).map((file) => file.replace('.json', ''));

@@ -5,7 +5,7 @@
  */
 
 import * as v from 'valibot';
-import type { Acknowledgement, Departure } from '../judge/history.ts';
+import type { Acknowledgement, Departure } from '../phrases/parts.ts';
 import { GUARANTEES } from '../rig/expectations.ts';
 
 const text = v.string();

@@ -3,9 +3,9 @@ import { withoutColumns } from '../judge/columns.ts';
 import { scenarioOf } from '../judge/history.ts';
 import type { Entry } from '../judge/ledger.ts';
 import { isAmbiguous, type Sighting } from '../judge/sightings.ts';
+import type { ViolationKind } from '../kinds.ts';
 import type { EarlyFinding } from '../options.ts';
 import { type Fault, faultName, faultTitle } from '../plan/fault.ts';
-import type { ViolationKind } from '../result.ts';
 import { firstOf } from '../text/words.ts';
 
 const SYMPTOMS: Readonly<Record<ViolationKind, string>> = {

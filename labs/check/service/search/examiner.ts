@@ -3,7 +3,7 @@
 import { causeIn } from '../brokers/list.ts';
 import type { Search } from '../faults/profile.ts';
 import { isAccepted } from '../judge/accepted.ts';
-import type { EffectCause } from '../judge/cause.ts';
+import type { EffectCause } from '../judge/causes.ts';
 import { after } from '../judge/confirmation.ts';
 import { Evidence } from '../judge/evidence.ts';
 import { type Event, eventsOf, finalReadOf, type History, scenarioOf } from '../judge/history.ts';

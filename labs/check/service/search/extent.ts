@@ -2,7 +2,7 @@
 import { causeIn } from '../brokers/list.ts';
 import { FAILED_COPY } from '../faults/failed-copy.ts';
 import { type Acceptance, isAccepted } from '../judge/accepted.ts';
-import type { Cause } from '../judge/cause.ts';
+import type { Cause } from '../judge/causes.ts';
 import { eventsOf, finalReadOf } from '../judge/history.ts';
 import type { Sighting } from '../judge/sightings.ts';
 import { allows, type Finding } from '../judge/verdict.ts';

@@ -5,7 +5,7 @@ import { kafka } from '../brokers/kafka/definition.ts';
 import { refusalOf, serverOf } from '../brokers/rabbitmq/address.ts';
 import { ON_QUEUES } from '../brokers/rabbitmq/cause.ts';
 import { FAULTS, kindsOn } from '../faults/list.ts';
-import type { Cause } from '../judge/cause.ts';
+import type { Cause } from '../judge/causes.ts';
 import { RULES, ruleOf } from '../report/advice.ts';
 import { extractSecrets } from '../secrets/extract.ts';
 import { directoryFor } from '../test/checks.ts';

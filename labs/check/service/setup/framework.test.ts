@@ -8,9 +8,10 @@ import type { ServiceCheck } from '../options.ts';
 import { environmentOf } from '../rig/environment.ts';
 import { isIgnored } from '../rig/expectations.ts';
 import { Messages, type PlainRecord } from '../rig/messages.ts';
+import type { Settings } from '../rig/setup.ts';
 import { inEnvelope, rejectionIn } from '../rig/tasks.ts';
 import { fieldsOf } from '../stores/amounts.ts';
-import { type Settings, settingsOf } from './settings.ts';
+import { settingsOf } from './settings.ts';
 
 const CELERY = 'celery -A billing worker';
 

@@ -32,8 +32,6 @@ import {
 import { checkInteger, checkTypes, checkValues, fail } from './option-types.ts';
 import { serviceName } from './service-name.ts';
 
-export type { Settings };
-
 const VARIABLE = /^[A-Za-z_][\w.]*$/;
 const ID = /\{(id|uuid|n)\}/;
 const CONTAINER =

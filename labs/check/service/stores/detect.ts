@@ -8,8 +8,9 @@
 
 import { ByteQueue } from '../protocols/byte-queue.ts';
 import { HttpSession, http } from '../protocols/http.ts';
-import type { HttpApi, HttpResponse } from '../protocols/http-api.ts';
+import type { HttpApi } from '../protocols/http-api.ts';
 import { OpaqueSession, tcp } from '../protocols/opaque.ts';
+import type { HttpResponse } from '../protocols/protocol.ts';
 import {
   checkedSize,
   type Protocol,

@@ -2,7 +2,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import { readUpTo } from '@mqlab/core/support/streams.ts';
-import type { HttpResponse } from '../protocols/http-api.ts';
+import type { HttpResponse } from '../protocols/protocol.ts';
 import { type Login, READ_TIMEOUT_MS } from './store.ts';
 
 const CONNECTIONS_MAX = 8;

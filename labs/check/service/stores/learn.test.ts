@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Schema } from './collection.ts';
+import { changedBetween, collectionOf } from './collection.ts';
 import { measure } from './learn.ts';
-import { changedBetween, collectionOf } from './state.ts';
 import { learnFrom, newLens, type Service, uuidOf } from './test/lens.ts';
 
 const lens = newLens();

@@ -4,7 +4,7 @@
  * Invariant: each collection that changes, and each target of a write request, is judged, set aside with a reason, or
  * unaccounted for. `audit.ts` does the same for what is first written under faults.
  */
-import type { ViolationKind } from '../result.ts';
+import type { ViolationKind } from '../kinds.ts';
 import { isStep } from './amounts.ts';
 import { type Collection, type Snapshot, type Usage, withArrays } from './collection.ts';
 import { columnsIn, editsBetween, hasChosenKey, hasFreshKey, naturalKeyOf, stepOf } from './difference.ts';
@@ -30,8 +30,6 @@ import { learnKeyed } from './keyed.ts';
 import { isBookkeeping, isOutbox, isStatus, whyNoAmount } from './names.ts';
 import { learnTotals, REMOVED } from './totals.ts';
 import { isIncremented, mayAccumulate } from './wire.ts';
-
-export type { Batch, Learned, Masked, StateEffect } from './effect.ts';
 
 export const SHORT_LIVED = 'expires within 15 minutes';
 export const UNKNOWN_ORIGIN = 'older entries changed before mqlab had copied them from this large store';

@@ -10,8 +10,9 @@ import { type MariadbServer, startMariadb, whyNoMariadb } from '../../../kit/tes
 import { type MongoServer, startMongo, whyNoMongo } from '../../../kit/test/mongo-server.ts';
 import { type RedisServer, startRedis, whyNoRedis } from '../../../kit/test/redis-server.ts';
 import { CheckSetupError } from '../result.ts';
+import { changedBetween } from './collection.ts';
 import { measure } from './learn.ts';
-import { changedBetween, State } from './state.ts';
+import { State } from './state.ts';
 import { LARGE_ROWS } from './store.ts';
 import { checksOn } from './test/found.ts';
 import { BLOCKED, dataAfter, guarded, UNTOUCHED } from './test/guarded.ts';

@@ -19,11 +19,8 @@ import type { Guard, GuardContext } from './existing/guard.ts';
 import { FILE_STORE } from './list.ts';
 import { loginOf, type Probes, serverOf } from './login.ts';
 import { maskSecrets } from './masking.ts';
-import { type Login, NoLoginError, type Scope, type Store, TableError, type Target } from './store.ts';
-import { isWritten, mayChange, usagesOf, Wire } from './wire.ts';
-
-export { type Collection, changedBetween, collectionOf, type Lens, type Snapshot } from './collection.ts';
-export type { Subject } from './effect.ts';
+import { type Login, NoLoginError, type Scope, type Store, TableError } from './store.ts';
+import { isWritten, mayChange, type Target, usagesOf, Wire } from './wire.ts';
 
 export interface StoreTarget {
   readonly name: string;

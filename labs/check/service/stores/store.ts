@@ -7,8 +7,6 @@ import type { Census } from './existing/census.ts';
 import type { Changes } from './existing/changes.ts';
 import type { Target } from './wire.ts';
 
-export type { Target };
-
 export interface Store {
   /** What the reader has found, for the decoders. */
   readonly settings?: ServerSettings;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { collectionOf } from './state.ts';
+import { collectionOf } from './collection.ts';
 import { storedOffsetsIn } from './stored-offsets.ts';
 import { newLens } from './test/lens.ts';
 

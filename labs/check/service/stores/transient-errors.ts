@@ -3,8 +3,6 @@
 import { canFail, type Role, type TransientError } from '../protocols/protocol.ts';
 import { protocolNamed } from './list.ts';
 
-export type { TransientError };
-
 interface Target {
   readonly protocol: string;
   readonly role?: Role;

@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { EffectResult, ServiceResult, Violation, ViolationKind } from '../../service/result.ts';
+import type { ViolationKind } from '../../service/kinds.ts';
+import type { EffectResult, ServiceResult, Violation } from '../../service/result.ts';
 
 const CLI = fileURLToPath(new URL('../../../../core/cli/mqlab.js', import.meta.url));
 

@@ -3,7 +3,7 @@
  *
  * Invariant: no record or offset is cached, so clients see exactly what the program replies.
  */
-import type { TopicImage } from '@mqlab/core/controller/image.ts';
+import type { TopicImage } from '@mqlab/core/controller/image-content.ts';
 import { isInternalTopic } from '@mqlab/core/controller/topic-name.ts';
 import { Listeners } from '@mqlab/core/ports/listeners.ts';
 import { ErrorCode } from '@mqlab/core/protocol/errors.ts';

@@ -4,7 +4,7 @@
  * Invariant: the program cannot delete anything, so the number or name of what was deleted is never reused.
  */
 
-import type { TopicImage } from '@mqlab/core/controller/image.ts';
+import type { TopicImage } from '@mqlab/core/controller/image-content.ts';
 import { AtomicFile, readText } from '@mqlab/core/log/checkpoint-files.ts';
 import type { Files } from '@mqlab/core/ports/files.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';

@@ -7,13 +7,13 @@ import { Admin } from '@mqlab/core/client/admin/admin.ts';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import { JoinGroup } from '@mqlab/core/protocol/messages/11-join-group.ts';
 import type { KafkaBroker } from '../../../check/service/brokers/kafka/broker.ts';
-import type { Member } from '../../../check/service/brokers/kafka/cluster.ts';
 import { CLOSED, errorsOf, failing, quietlySlow } from '../../../check/service/faults/conditions/calls.ts';
 import { under } from '../../../check/service/faults/conditions/condition.ts';
 import { stageOf } from '../../../check/service/faults/conditions/stage.ts';
 import { type FaultPlugin, isWorkload, type Scene } from '../../../check/service/faults/plugin.ts';
 import { FULL_SIZE, isWork, messageMsOf } from '../../../check/service/faults/profile.ts';
 import { requestName, withTraffic } from '../../../check/service/faults/steps.ts';
+import type { Member } from '../../../check/service/rig/instance.ts';
 import { HANDLER_SILENCE_MS, REACTION_MS, SESSION_MS } from '../../../check/service/timing.ts';
 import { attemptsOf } from './steps.ts';
 

@@ -7,7 +7,8 @@
 import { COMMIT_APIS } from '../../../check/service/broker-terms.ts';
 import { takesEffect } from '../../../check/service/faults/lost-response.ts';
 import type { FaultPlugin, Scene } from '../../../check/service/faults/plugin.ts';
-import type { Action, Call, Interceptor } from '../../../check/service/rig/conversation.ts';
+import type { Action } from '../../../check/service/rig/action.ts';
+import type { Call, Interceptor } from '../../../check/service/rig/conversation.ts';
 import { STEP_MS } from '../../../check/service/timing.ts';
 import { WORST_CASE } from '../catalog.ts';
 import { Database } from '../database/database.ts';

@@ -1,5 +1,5 @@
 /** The fixes that name the API of a Kafka client. Any other client gets the fix of the rule. */
-import type { Cause } from '../../judge/cause.ts';
+import type { Cause } from '../../judge/causes.ts';
 import type { Advice } from '../listed.ts';
 
 const EARLY: readonly Cause[] = ['auto-commit', 'early-commit', 'commit-first', 'shutdown-commit'];

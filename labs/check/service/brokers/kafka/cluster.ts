@@ -35,8 +35,6 @@ const EMBEDDED_SETTINGS = { 'offsets.topic.num.partitions': 1, 'transaction.stat
 /** One batch holds a backlog, so that the service gets it in one Fetch response. */
 const BATCH_BYTES = 900_000;
 
-export type { Member };
-
 export class Cluster {
   readonly ports: ReturnType<typeof commandPorts>;
   readonly bootstrap: readonly Address[];

@@ -1,5 +1,5 @@
 /** The causes that only a queue has. If none of them applies, the judge's general cause is translated. */
-import type { Case, Cause, QueueCause } from '../../judge/cause.ts';
+import type { Case, Cause, QueueCause } from '../../judge/causes.ts';
 import { isAnonymous, isCall } from '../../judge/failed-calls.ts';
 import { type Event, eventsOf, finalReadOf, type History } from '../../judge/history.ts';
 import { hasRunToItsEnd } from '../../judge/premises.ts';

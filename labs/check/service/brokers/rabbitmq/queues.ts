@@ -5,7 +5,8 @@
  * Invariant: a copy is ready, with a consumer, or gone. Only the event that is noted for it changes that.
  */
 import { queueNamed, RABBITMQ } from '../../broker-terms.ts';
-import type { Acknowledgement, Departure, Records } from '../../judge/history.ts';
+import type { Records } from '../../judge/history.ts';
+import type { Acknowledgement, Departure } from '../../phrases/parts.ts';
 import type { Consumption, Placed } from '../../rig/consumption.ts';
 import type { Conversation } from '../../rig/conversation.ts';
 import type { Instance } from '../../rig/instance.ts';

@@ -1,5 +1,5 @@
 /** The words for each cause on RabbitMQ, and its general fix. A cause that is not here has those of `../rules.ts`. */
-import type { Cause, QueueCause } from '../../judge/cause.ts';
+import type { Cause, QueueCause } from '../../judge/causes.ts';
 import { ATOMIC, IDEMPOTENT, LONGER, type Rule } from '../rules.ts';
 
 const CONFIRMS =

@@ -3,8 +3,10 @@
 import { type BrokerProtocol, COMMIT_APIS, isPublish, isToBroker } from '../../broker-terms.ts';
 import type { Fact } from '../../phrases/faults.en.ts';
 import type { Cause, RequestName } from '../../phrases/parts.ts';
-import type { Action, Call, Outage } from '../../rig/conversation.ts';
-import { type TransientError, transientErrorsOf } from '../../stores/transient-errors.ts';
+import type { TransientError } from '../../protocols/protocol.ts';
+import type { Action } from '../../rig/action.ts';
+import type { Call, Outage } from '../../rig/conversation.ts';
+import { transientErrorsOf } from '../../stores/transient-errors.ts';
 import { isWork } from '../profile.ts';
 import type { Condition, Stage } from './condition.ts';
 

@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { adviceIn } from '../../report/advice.ts';
-import { parseHistory, type SavedHistory } from '../format.ts';
+import { parseHistory } from '../format.ts';
 import { judgeAgain } from '../judge-again.ts';
+import type { SavedHistory } from '../saved-history.ts';
 
 export const DIRECTORY = join(import.meta.dirname, 'histories');
 

@@ -7,7 +7,7 @@ import type { Message } from '../../rig/messages.ts';
 import { lacksEffect } from '../../rig/readings.ts';
 import { type NewTotal, newTotalsOf } from '../../run/new-writes.ts';
 import type { Run } from '../../run/run.ts';
-import type { Snapshot } from '../../stores/state.ts';
+import type { Snapshot } from '../../stores/collection.ts';
 import { judgeLater } from './judge-later.ts';
 
 export class ExtraWrites {

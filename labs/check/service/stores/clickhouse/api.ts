@@ -5,11 +5,10 @@ import {
   type ApiError,
   type HttpApi,
   type HttpRequest,
-  type HttpResponse,
   httpResponse,
   type Operation,
 } from '../../protocols/http-api.ts';
-import { canFail, type ServerSettings } from '../../protocols/protocol.ts';
+import { canFail, type HttpResponse, type ServerSettings } from '../../protocols/protocol.ts';
 import { withTable } from '../../protocols/sql.ts';
 import { BINARY, type Mask, ResponseText } from '../../protocols/text.ts';
 import { acknowledgementOf, keepSession } from './async-insert.ts';

@@ -8,7 +8,8 @@ import {
   startClickhouse,
   whyNoClickhouse,
 } from '../../../../kit/test/clickhouse-server.ts';
-import { changedBetween, State } from '../state.ts';
+import { changedBetween } from '../collection.ts';
+import { State } from '../state.ts';
 import type { Login } from '../store.ts';
 import { BLOCKED, dataAfter } from '../test/guarded.ts';
 import { learnFrom, newLens, uuidOf } from '../test/lens.ts';

@@ -1,7 +1,7 @@
 /** The document API that Elasticsearch and OpenSearch share. */
-import type { HttpApi, HttpRequest, HttpResponse, Operation } from '../../protocols/http-api.ts';
+import type { HttpApi, HttpRequest, Operation } from '../../protocols/http-api.ts';
 import { percentDecoded } from '../../protocols/http-readings.ts';
-import type { Access } from '../../protocols/protocol.ts';
+import type { Access, HttpResponse } from '../../protocols/protocol.ts';
 import { labelOf, type Mask } from '../../protocols/text.ts';
 import { type Action, accessOf, bulkActionsOf, collectionNameOf, type Result, type Written } from './actions.ts';
 import { bulkErrorsOf, documentErrorsOf } from './errors.ts';

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { attempt } from '@mqlab/core/support/errors.ts';
 import { isSafeNumber, parse } from 'lossless-json';
-import type { HttpResponse } from '../../protocols/http-api.ts';
+import type { HttpResponse } from '../../protocols/protocol.ts';
 import type { Row } from '../collection.ts';
 import { basicAuthorization, HttpClient, TooLargeError } from '../http-client.ts';
 import { type Login, NoLoginError } from '../store.ts';

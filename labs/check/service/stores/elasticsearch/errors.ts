@@ -4,7 +4,8 @@
  * response with the status 200.
  */
 import { namedError } from '../../phrases/faults.en.ts';
-import { type ApiError, type HttpResponse, httpResponse } from '../../protocols/http-api.ts';
+import { type ApiError, httpResponse } from '../../protocols/http-api.ts';
+import type { HttpResponse } from '../../protocols/protocol.ts';
 import type { Action, BulkAction } from './actions.ts';
 
 const TOO_MANY_REQUESTS = 429;

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { addressText } from '@mqlab/core/ports/address.ts';
 import aws4 from 'aws4';
-import type { HttpResponse } from '../../protocols/http-api.ts';
+import type { HttpResponse } from '../../protocols/protocol.ts';
 import { HttpClient } from '../http-client.ts';
 import { type Login, NoLoginError } from '../store.ts';
 import { textsIn } from './xml.ts';

@@ -3,7 +3,8 @@
  * an error comes in the body. See "CompleteMultipartUpload" and "Error responses" in the Amazon S3 API Reference.
  */
 import { namedError } from '../../phrases/faults.en.ts';
-import { type ApiError, type HttpResponse, httpResponse } from '../../protocols/http-api.ts';
+import { type ApiError, httpResponse } from '../../protocols/http-api.ts';
+import type { HttpResponse } from '../../protocols/protocol.ts';
 
 const REQUEST_ID = '0000000000000000';
 

@@ -1,8 +1,8 @@
 /** The messages of a test, and a lens that knows their ids as the engine's does. */
 import { audit } from '../audit.ts';
 import type { Lens, Snapshot } from '../collection.ts';
-import type { Subject } from '../effect.ts';
-import { type Batch, type LearnOptions, learn, measure } from '../learn.ts';
+import type { Batch, Subject } from '../effect.ts';
+import { type LearnOptions, learn, measure } from '../learn.ts';
 
 const ID = /order-(\d+)|00000000-0000-4000-8000-0*(\d+)/g;
 

@@ -1,6 +1,6 @@
 // The documented examples of the clients, before and after the advice that `mqlab check` gives for them.
 
-import type { Cause } from '../../../service/judge/cause.ts';
+import type { Cause } from '../../../service/judge/causes.ts';
 import type { ViolationKind } from '../../harness/run-check.ts';
 import { AT_LEAST_ONCE, CONSUMER, HTTP_EFFECTS, PORT, PRODUCER, pair, type Service } from './row.ts';
 

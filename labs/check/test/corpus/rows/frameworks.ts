@@ -1,6 +1,6 @@
 // The default worker of each framework, and the fixes that mqlab prints for it. `npm run corpus -- framework` selects them.
 
-import type { Cause } from '../../../service/judge/cause.ts';
+import type { Cause } from '../../../service/judge/causes.ts';
 import { flagsOf, WORKERS, type Worker } from '../../defaults/frameworks/workers.ts';
 import type { ViolationKind } from '../../harness/run-check.ts';
 import type { Service } from './row.ts';

@@ -1,6 +1,6 @@
 // Services on RabbitMQ. `npm run corpus -- amqp` selects them.
 
-import type { Cause } from '../../../service/judge/cause.ts';
+import type { Cause } from '../../../service/judge/causes.ts';
 import { POST_ORDER, type ViolationKind } from '../../harness/run-check.ts';
 import { AT_LEAST_ONCE, HTTP_EFFECTS, ORDERED, PORT, pair, row, type Service } from './row.ts';
 

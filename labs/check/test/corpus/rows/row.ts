@@ -1,6 +1,6 @@
 // What a row of the corpus says, and the flags that many rows share.
 
-import type { Cause } from '../../../service/judge/cause.ts';
+import type { Cause } from '../../../service/judge/causes.ts';
 import type { Language } from '../../harness/programs.ts';
 import { POST_ORDER, type ViolationKind } from '../../harness/run-check.ts';
 import type { Store } from '../stores.ts';

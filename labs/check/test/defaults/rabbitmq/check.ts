@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
 import type { Role } from '../../../../catalog/client-defaults/recorded-checks.ts';
-import type { FaultKind } from '../../../service/plan/fault.ts';
+import type { FaultKind } from '../../../service/faults/list.ts';
 import { buildPrograms, type Language, type Launcher } from '../../harness/programs.ts';
 import { POST_ORDER, runCheck } from '../../harness/run-check.ts';
 import { COLUMNS, type RabbitmqClient } from './clients.ts';

@@ -1,7 +1,7 @@
 // The RabbitMQ clients and the columns of their tables. SAFE=1 applies the change, unless it is a separate program.
 
 import type { Role } from '../../../../catalog/client-defaults/recorded-checks.ts';
-import type { FaultKind } from '../../../service/plan/fault.ts';
+import type { FaultKind } from '../../../service/faults/list.ts';
 import type { Language } from '../../harness/programs.ts';
 import { installed, pinned } from '../clients.ts';
 
