@@ -1,4 +1,5 @@
 // Builds and checks the RabbitMQ programs.
+
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Missing } from '@mqlab/bench/common/toolchains/build.ts';
@@ -6,10 +7,9 @@ import type { Role } from '../../../../catalog/client-defaults/recorded-checks.t
 import type { FaultKind } from '../../../service/faults/list.ts';
 import { buildPrograms, type Language, type Launcher } from '../../harness/programs.ts';
 import { POST_ORDER, runCheck } from '../../harness/run-check.ts';
-import { COLUMNS, type RabbitmqClient } from './clients.ts';
+import { COLUMNS, LIMITS, type RabbitmqClient } from './clients.ts';
 import type { RabbitmqCheck, RabbitmqRow } from './recorded.ts';
 
-export const LIMITS = ['--outage', '3s', '--stuck-timeout', '10s'];
 const FLAGS: Readonly<Record<Role, readonly string[]>> = {
   consumer: ['--effects-http', '--env', 'PAYMENTS_URL={http}'],
   producer: ['--send', POST_ORDER, '--effects-queue', 'orders', '--env', 'PORT={port}'],

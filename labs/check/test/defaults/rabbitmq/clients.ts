@@ -47,3 +47,5 @@ export const RABBITMQ_CLIENTS: readonly RabbitmqClient[] = [
   { name: 'amqplib', language: 'node', program: 'amqplib.mjs', version: installed('amqplib') },
   { name: 'amqp091-go', language: 'go', program: 'amqp091-go', version: pinned('go/go.mod', 'rabbitmq/amqp091-go ') },
 ];
+
+export const LIMITS = ['--outage', '3s', '--stuck-timeout', '10s'];

@@ -3,8 +3,7 @@
 import type { Role } from '../../../../catalog/client-defaults/recorded-checks.ts';
 import { FAULTS } from '../../../service/faults/list.ts';
 import { table } from '../table.ts';
-import { LIMITS } from './check.ts';
-import { COLUMNS } from './clients.ts';
+import { COLUMNS, LIMITS } from './clients.ts';
 import { NOTES } from './notes.ts';
 import type { RabbitmqCheck, RabbitmqRow } from './recorded.ts';
 
