@@ -41,7 +41,7 @@ export type PrimitiveName =
   | 'bytes'
   | 'records';
 
-interface Field<Out, In = Out, Required extends boolean = boolean> {
+export interface Field<Out, In = Out, Required extends boolean = boolean> {
   readonly versions: Versions;
   readonly nullable: Versions | undefined;
   readonly tag: number | undefined;
