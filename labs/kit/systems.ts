@@ -1,8 +1,8 @@
 /**
  * Attributes each result of a run to the system that produced it.
  *
- * A result is from mqlab's broker, unless a rule of its lab says otherwise. `labs/study/questions/systems.test.ts` rejects a
- * result that mentions another product and is attributed to mqlab alone.
+ * A result is from mqlab's broker, unless a rule of its lab says otherwise. `labs/study/questions/systems.test.ts`
+ * rejects a result that mentions another product and is attributed to mqlab alone.
  */
 import type { Figure, LabRunData, VerdictRow } from '@mqlab/reports/run-data.ts';
 import { matchesPattern } from '@mqlab/reports/story/narrate.ts';

@@ -1,4 +1,5 @@
-// One Apache Kafka node in a temporary directory, for tests that compare mqlab with it. `bench/internal/peers/kafka` starts it.
+// One Apache Kafka node in a temporary directory, for tests that compare mqlab with it. `bench/internal/peers/kafka`
+// starts it.
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import {

@@ -1,5 +1,5 @@
-// Runs Apache Kafka's command-line tools, most of them in one shared JVM. `bench/internal/peers/kafka/classpath.ts` finds the jars.
-// With MQLAB_JAVA=1, missing jars are downloaded.
+// Runs Apache Kafka's command-line tools, most of them in one shared JVM. `bench/internal/peers/kafka/classpath.ts`
+// finds the jars. With MQLAB_JAVA=1, missing jars are downloaded.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { installKafka, kafkaClasspath as kafkaJars } from '@mqlab/bench/internal/peers/kafka/classpath.ts';

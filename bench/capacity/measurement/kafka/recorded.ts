@@ -1,4 +1,7 @@
-/** The constants that plans use by default. They are those of the recorded `mqlab bench goals` run (see `../../README.md`). */
+/**
+ * The constants that plans use by default. They are those of the recorded `mqlab bench goals` run (see
+ * `../../README.md`).
+ */
 import type { Constants } from '../../model/constants.ts';
 import data from './recorded.json' with { type: 'json' };
 

@@ -1,4 +1,5 @@
-// Compiles and runs the Java examples of the study guide (`labs/study/questions/*/*.java`). An example is one Java package.
+// Compiles and runs the Java examples of the study guide (`labs/study/questions/*/*.java`). An example is one Java
+// package.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { QUESTIONS_DIRECTORY } from '@mqlab/reports/content.ts';

@@ -181,7 +181,9 @@ export interface Limits {
   readonly held: 'await' | 'leave' | 'ignore';
   /** The service acknowledges each message by itself, so one that stays unacknowledged holds a prefetch slot. */
   readonly awaitsAcknowledgements?: boolean;
-  /** A service that processes later messages gets `lateMs` for the others. Absent in a history of an earlier release. */
+  /**
+   * A service that processes later messages gets `lateMs` for the others. Absent in a history of an earlier release.
+   */
   readonly awaitsOvertaken?: boolean;
   /** The totals already lack an earlier message, so they say nothing about this batch. */
   readonly ignoresTotals: boolean;

@@ -1,6 +1,6 @@
 /**
- * What a rig needs of the operating system. `real/` and `../../test/simulation/` implement it, and `machine.isolated.slow.test.ts`
- * is their contract. The broker is not part of it: the settings carry its definition.
+ * What a rig needs of the operating system. `real/` and `../../test/simulation/` implement it, and
+ * `machine.isolated.slow.test.ts` is their contract. The broker is not part of it: the settings carry its definition.
  */
 import type { Random } from '@mqlab/core/ports/random.ts';
 import type { Clock } from '../clock.ts';

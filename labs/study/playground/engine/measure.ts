@@ -1,6 +1,7 @@
 /**
- * Measures the engine's size, speed and memory in headless Chromium: `node labs/study/playground/engine/measure.ts [PAGE]`.
- * The default page is the one from the last lab run. Memory is measured only on Linux.
+ * Measures the engine's size, speed and memory in headless Chromium:
+ * `node labs/study/playground/engine/measure.ts [PAGE]`. The default page is the one from the last lab run. Memory is
+ * measured only on Linux.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
