@@ -14,10 +14,11 @@ const narrowerThan = (kind: TestKind): TestKind[] =>
 
 /**
  * Node.js loads the product code itself. Vitest would transform it again in every run, and turn each use of an import
- * into a getter call. Tests, their helpers and the page code still go through Vitest.
+ * into a getter call. Tests, their helpers and the page code still go through Vitest, except for the simulated services
+ * of the check, which take much CPU time.
  */
 const productCode = new RegExp(
-  `^(?!.*\\.test\\.ts$)${RegExp.escape(root)}(?!.*/(test|page|cluster-view)/)(core|labs|bench|reports)/.*\\.ts$`,
+  `^(?!.*\\.test\\.ts$)${RegExp.escape(root)}(?!.*/(test(?!/simulation/)|page|cluster-view)/)(core|labs|bench|reports)/.*\\.ts$`,
 );
 
 // The workers and every process that they start share one cache of compiled code.
