@@ -56,7 +56,11 @@ export class FileDecoder {
       // A later chunk can start with the rest of a valid character.
       const [valid] = /^\ufffd{0,3}[^\ufffd]*/.exec((isFirst ? '   ' : '') + new TextDecoder(encoding).decode(bytes))!;
       this.#requireNoNul(valid);
-      throw this.#error(valid, `is not ${encoding.toUpperCase()}`, 'windows-1252 (Excel\'s plain "CSV") or gb18030');
+      throw this.#error(
+        valid,
+        `is not ${encoding.toUpperCase()}`,
+        'windows-1252 (Excel\'s plain "CSV"), gb18030 or utf-16le',
+      );
     }
     this.#requireNoNul(text);
     this.#line += lineBreaksIn(text);
@@ -82,7 +86,7 @@ export class FileDecoder {
   }
 
   #requireNoNul(text: string): void {
-    if (text.includes('\0')) throw this.#error(text.slice(0, text.indexOf('\0')), NUL, 'utf-16le');
+    if (text.includes('\0')) throw this.#error(text.slice(0, text.indexOf('\0')), NUL, 'utf-16le or utf-16be');
   }
 
   /** It quotes nothing, because the file may hold secrets. */

@@ -33,7 +33,7 @@ function decodeProperties(file: string, bytes: Buffer): string {
   throw new EncodingError(
     file,
     `line ${text.slice(0, at).split(/\r\n?|\n/).length} is in UTF-8, but a properties file is in ISO 8859-1, as in Kafka. ` +
-      'Write other characters than ASCII as escapes, such as \\u00fc for ü, or save the file as UTF-8 with a byte order mark',
+      'Write non-ASCII characters as escapes, such as \\u00fc for ü, or save the file as UTF-8 with a byte order mark',
   );
 }
 
