@@ -28,6 +28,8 @@ test('resolveRevision() returns null for an unknown git revision, and checkOut()
     expect(existsSync(join(revision.directory, 'core/cli/mqlab.js'))).toBe(true);
     expect(existsSync(join(revision.directory, 'node_modules/@mqlab/core/package.json'))).toBe(true);
     expect(existsSync(join(revision.directory, 'node_modules/koffi/package.json'))).toBe(true);
+    // Each revision keeps its own start image there.
+    expect(existsSync(join(revision.directory, 'core/node_modules/.cache'))).toBe(false);
   } finally {
     revision.remove();
   }

@@ -126,6 +126,10 @@ function linkPackages(directory: string): void {
   // Link the packages that are installed only for one workspace.
   for (const name of WORKSPACES) {
     const own = join(ROOT, name, 'node_modules');
-    if (existsSync(own) && existsSync(join(directory, name))) symlinkSync(own, join(directory, name, 'node_modules'));
+    if (!existsSync(own) || !existsSync(join(directory, name))) continue;
+    const linked = join(directory, name, 'node_modules');
+    mkdirSync(linked);
+    // In a shared cache, the two brokers would delete each other's start image on every start.
+    for (const entry of readdirSync(own)) if (entry !== '.cache') symlinkSync(join(own, entry), join(linked, entry));
   }
 }
