@@ -11,7 +11,7 @@ import { type Language, perLanguage } from '../language/languages.ts';
 
 const SECTIONS = [
   ...(['question', 'finding', 'terminal', 'opening', 'whiteboard', 'story', 'fix', 'result', 'approaches'] as const),
-  ...(['limits', 'next', 'details', 'claims', 'evidence', 'labels'] as const),
+  ...(['limits', 'next', 'practice', 'details', 'claims', 'evidence', 'labels'] as const),
 ];
 export type SectionName = (typeof SECTIONS)[number];
 
