@@ -65,8 +65,7 @@ test.concurrent.for(cases)(
     await expect(promisify(execFile)(process.execPath, given, { timeout: 170_000 })).rejects.toMatchObject({
       code: 2,
       stdout: '',
-      // `report build` has no run data there, and `report serve` says what it is about to do.
-      stderr: expect.stringMatching(/^(Building.*\n)?mqlab: (Cannot write to|No run data in) .*(file|link).*\n$/),
+      stderr: expect.stringMatching(/^mqlab: Cannot write to .*(file|link).*\n$/),
     });
   },
 );

@@ -1,4 +1,4 @@
-/** Checks the GitHub workflow of this repository, and the one in the CI manual. Neither runs here. */
+/** Checks the GitHub workflows of this repository, and the one in the CI manual. None of them runs here. */
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { parse as parseYaml } from 'yaml';
@@ -6,9 +6,11 @@ import { GITHUB } from './ci-recipes.ts';
 import { MANUALS, read } from './markdown.ts';
 
 const WORKFLOW = read('.github/workflows/readme.yml');
+const PAGES = read('.github/workflows/pages.yml');
 
 test.for([
-  ['this repository', WORKFLOW],
+  ['the README', WORKFLOW],
+  ['GitHub Pages', PAGES],
   ['the CI manual', JSON.stringify(GITHUB, null, 2)],
 ])('actionlint accepts the workflow of %s', ([, input], { skip }) => {
   const { error, status, stdout } = spawnSync('actionlint', ['-shellcheck=', '-'], { input, encoding: 'utf8' });
@@ -22,4 +24,10 @@ test("the workflow's npm and npx commands are in the README or a manual", () => 
   expect(commands.length).toBeGreaterThan(10);
   const manuals = MANUALS.map(read).join('\n');
   expect(commands.filter((each) => !manuals.includes(each.replace(/^npx /, '')))).toEqual([]);
+});
+
+test('the Pages workflow publishes a directory outside the checkout, which holds no run of the user’s', () => {
+  const [build, upload] = parseYaml(PAGES).jobs.build.steps.slice(-2);
+  expect(build.run).toBe('npx mqlab report build --out "$RUNNER_TEMP/site"');
+  expect(upload.with.path).toMatch(/^\$\{\{ runner\.temp \}\}\/site$/);
 });
