@@ -770,6 +770,32 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [id: string, kinds: s
       ['C183', 'B', 'A quota caps a tenant’s throughput across the cluster.', '配额限制的是租户在整个集群的总吞吐。'],
       ['C184', 'B', 'The broker rejects writes that exceed the quota.', '写入超过配额，broker 就会拒绝。'],
     ],
+    '25 An event bus inside one process': [
+      [
+        'C194',
+        'B',
+        'On an event bus, a slow subscriber does not delay the others.',
+        '用了事件总线，慢的订阅者不会拖慢其他订阅者。',
+      ],
+      [
+        'C195',
+        'B',
+        'A subscriber processes events in the order in which they were published.',
+        '订阅者会按发布的顺序处理事件。',
+      ],
+      [
+        'C196',
+        'B',
+        'A lossless bus can have bounded memory and never make its publisher wait.',
+        '总线可以既不丢事件，内存又有上限，还从不让发布者等待。',
+      ],
+      [
+        'C197',
+        'B',
+        'Once publish has returned, an in-memory bus cannot lose the event.',
+        'publish 返回之后，内存里的总线就不会丢这个事件。',
+      ],
+    ],
   };
 
 export const CLAIMS: readonly ClaimText[] = Object.entries(SECTIONS).flatMap(([group, claims]) =>

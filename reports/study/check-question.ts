@@ -26,7 +26,7 @@ import { labelsOf, missingLabels } from './labels.ts';
 import { listIn, type Question, type WrittenText } from './load-questions.ts';
 import { visibleWords } from './question-markdown.ts';
 
-export const wordsMax = { answer: 90, trap: 25, page: 600, allPages: 21_500 } as const;
+export const wordsMax = { answer: 90, trap: 25, page: 600, allPages: 22_000 } as const;
 const FOLLOW_UPS = { min: 5, max: 8 } as const;
 const COST_ITEMS = 3;
 

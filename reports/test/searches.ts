@@ -39,6 +39,8 @@ export const searches: Readonly<Record<string, readonly string[]>> = {
   'two-models': ['exclude.internal.topics'],
   kraft: ['/brokers/ids', 'Describe the role of ZooKeeper', '说说 ZooKeeper 的作用'],
   'blocking-queue': ['blocking queue', 'lost wakeup', 'notifyAll', 'coding round', '手写阻塞队列', '虚假唤醒'],
+  'pub-sub': ['event bus', 'in-memory pub/sub', 'EventEmitter', '手写发布订阅', '事件总线'],
+  'flink-checkpoints': ['Flink checkpoint', 'Does Flink commit offsets?', 'savepoint', 'Flink 检查点'],
   rabbitmq: ['x-death'],
   paths: ['study path', '学习路线'],
   'how-many-machines': ['capacity planning', '容量规划'],

@@ -1,7 +1,7 @@
 // An event bus inside one process. Its mail subscriber can be slow or down, and its audit subscriber must not wait.
 import { defineLab, type LabMessage, type LabOutcome, type LabProducerContext } from 'mqlab';
 
-type Handler = (event: LabMessage) => Promise<void>;
+export type Handler = (event: LabMessage) => Promise<void>;
 interface Bus {
   subscribe(topic: string, handler: Handler): void;
   publish(topic: string, event: LabMessage): Promise<void>;
@@ -23,7 +23,7 @@ function createBus(_context: LabProducerContext): Bus {
 }
 
 /** Gives each subscriber a bounded queue of deliveries. Each waits for the one before it, and leaves when it is done. */
-function createQueuedBus({ parameters, clock }: LabProducerContext): Bus {
+export function createQueuedBus({ parameters, clock }: LabProducerContext): Bus {
   const subscribers: { topic: string; handler: Handler; queue: Promise<void>[] }[] = [];
   const retrying = (handler: Handler, event: LabMessage): Promise<void> =>
     handler(event).catch(() => clock.sleep(1000).then(() => retrying(handler, event)));
@@ -45,7 +45,7 @@ function createQueuedBus({ parameters, clock }: LabProducerContext): Bus {
 }
 
 /** The application. It notes in each event when the process started, and when the event was published. */
-async function shop({ source, store, producer, clock }: LabProducerContext, bus: Bus): Promise<void> {
+export async function shop({ source, store, producer, clock }: LabProducerContext, bus: Bus): Promise<void> {
   for (const topic of ['orders', 'refunds']) bus.subscribe(topic, (event) => store.apply(event, 'mail'));
   bus.subscribe('orders', (event) => producer.send('audit', event));
   const startedAt = clock.now();

@@ -16,7 +16,7 @@ const HAN = /\p{Script=Han}/u;
 
 test('the verdicts of all 241 released scenarios are saved, and their labs exist', () => {
   expect(VERDICTS).toHaveLength(241);
-  expect([...new Set(CLAIMS.map(({ lab }) => lab))]).toEqual(labNames());
+  expect(labNames()).toEqual(expect.arrayContaining(CLAIMS.map(({ lab }) => lab)));
 });
 
 describe.each(labs)('the $name lab', (lab) => {

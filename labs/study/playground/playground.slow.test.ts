@@ -155,6 +155,8 @@ test('every study question about features of the playground has a starting scena
     'security',
     'large-messages',
     'connect-streams',
+    'flink-checkpoints',
+    'pub-sub',
     'dual-write',
     'delayed-messages',
     'rabbitmq',

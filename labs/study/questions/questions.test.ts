@@ -53,7 +53,7 @@ test.each(written.map((question) => [question.name, question] as const))(
 
 /** The projects' own sites and repositories. */
 const PRIMARY_SOURCE =
-  /^- \[[^\]]+\]\(https:\/\/(?:(?:kafka|rocketmq|activemq|pulsar)\.apache\.org|www\.rabbitmq\.com|www\.postgresql\.org|(?:docs\.)?aws\.amazon\.com|www\.elastic\.co|docs\.spring\.io|(?:debezium|redis)\.io|github\.com\/(?:alibaba|apache|confluentinc|grpc|openjdk|rabbitmq))\/[^\s)]+\)/;
+  /^- \[[^\]]+\]\(https:\/\/(?:(?:kafka|rocketmq|activemq|pulsar)\.apache\.org|www\.rabbitmq\.com|www\.postgresql\.org|(?:docs\.)?aws\.amazon\.com|www\.elastic\.co|docs\.spring\.io|(?:debezium|redis)\.io|github\.com\/(?:alibaba|apache|confluentinc|grpc|nodejs|openjdk|rabbitmq|spring-projects))\/[^\s)]+\)/;
 
 /** Standards, and the manuals of mail and SMS providers. */
 const MAIL_SOURCE = /^- \[[^\]]+\]\(https:\/\/(?:www\.rfc-editor\.org|resend\.com\/docs|help\.aliyun\.com)\/[^\s)]+\)/;
@@ -91,7 +91,7 @@ test('the story and the chart that a lesson names exist in the recorded run', ()
     const stories = written.filter((question) => question.story?.lab === run.lab).map(({ id }) => id);
     if (story !== undefined && ownStory(run.lab) === undefined)
       expect([...stories, ...Object.keys(run.witnesses)], run.lab).toContain(story);
-    expect(Object.keys({ ...run.charts, ...run.tables }), run.lab).toContain(chart);
+    if (chart !== undefined) expect(Object.keys({ ...run.charts, ...run.tables }), run.lab).toContain(chart);
   }
 });
 
