@@ -53,3 +53,6 @@ export default defineLab({
     return { bug: copies < needed ? ['no-loss'] : [] };
   },
 });
+
+/** The practice task starts with these values of the parameters. */
+export const practice = { settings: { acks: 1, 'min.insync.replicas': 1 } };

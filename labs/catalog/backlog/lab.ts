@@ -1,5 +1,5 @@
 // One partition has a backlog. A dispatcher forwards it to a topic with more partitions, so more consumers can work.
-import { defineLab, type LabContext, type LabRecord } from 'mqlab';
+import { defineLab, type LabContext, type LabOutcome, type LabRecord } from 'mqlab';
 
 /** The slow work. A payment also calls the bank, so it takes longer than a cancellation. */
 export const work = ({ clock, parameters }: LabContext, event: LabRecord): Promise<void> =>
@@ -67,3 +67,10 @@ export default defineLab({
   // With one partition, round-robin cannot separate two events.
   expect: ({ factor }) => ({ bug: factor > 1 ? ['key-order'] : 'pass' }),
 });
+
+/** Without faults, the backlog drains faster than one consumer could. */
+export function practiceGoal({ effects }: LabOutcome): true | string {
+  const times = effects.map(({ appliedAtMs }) => appliedAtMs);
+  const ms = Math.round(Math.max(...times) - Math.min(...times));
+  return ms <= 2500 || `The backlog takes ${ms} ms from its first event to its last. The limit is 2500 ms.`;
+}

@@ -1,5 +1,13 @@
 // A product is stored in a database and cached in Redis. The producer changes its price while a reader fills the cache.
-import { defineLab, type LabMessage, type LabOutcome, type LabRedis, type LabRow, type LabSql } from 'mqlab';
+import {
+  defineLab,
+  type LabMessage,
+  type LabOutcome,
+  type LabRedis,
+  type LabRow,
+  type LabSql,
+  type LabVariant,
+} from 'mqlab';
 
 export const select = async (sql: LabSql): Promise<LabRow> => (await sql.query('SELECT * FROM product')).rows[0]!;
 
@@ -86,3 +94,19 @@ export default defineLab({
     fix: fault === 'crash' ? 'fail' : 'pass',
   }),
 });
+
+/** In the practice task, a second read fills the cache again. */
+export const practice: LabVariant = {
+  programs: {
+    async reader({ redis, sql, clock }) {
+      for (const waitMs of [0, 1000]) {
+        await clock.sleep(waitMs);
+        if ((await redis.get('product')) === null) await redis.set('product', await select(sql));
+      }
+    },
+  },
+};
+
+/** Without faults, the cache ends with the new price. */
+export const practiceGoal = ({ redis }: LabOutcome): true | string =>
+  redis.product?.price === 80 || 'The cache does not end with the new price.';

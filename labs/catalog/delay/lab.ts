@@ -63,3 +63,17 @@ export default defineLab({
     bug: delay > interval + 1500 ? 'fail' : delay < interval - 500 ? 'pass' : 'either',
   }),
 });
+
+/** In the practice task, a crash may repeat a cancellation, and delay it by a rebalance. */
+export const practice = {
+  faults: ['crash'],
+  faultMs: 1000,
+  maxFaults: 1,
+  checks: ['no-loss', (outcome: LabOutcome) => onTime(outcome, 30_000)],
+};
+
+/** Without faults, each order is canceled once, and on time. */
+export function practiceGoal(outcome: LabOutcome): true | string {
+  const again = outcome.applied.find(({ id }, at, all) => all.findIndex((each) => each.id === id) < at);
+  return again === undefined ? onTime(outcome) : `${again.id} was canceled twice.`;
+}

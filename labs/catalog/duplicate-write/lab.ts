@@ -49,3 +49,10 @@ export default defineLab({
     fix: resend === 'never' ? [] : ['no-duplicates'],
   }),
 });
+
+/** In the practice task, giving up on an order is no way out. */
+export const practice = {
+  settings: { 'enable.idempotence': false },
+  faults: ['lost-response', 'kill-broker'],
+  checks: ['no-duplicates', 'no-loss', 'no-stall'],
+};

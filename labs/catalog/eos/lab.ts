@@ -61,3 +61,6 @@ export default defineLab({
     bug: offsets === 'transaction' && isolation === 'read_committed' ? [] : ['no-duplicates'],
   }),
 });
+
+/** The practice task starts with these values of the parameters. */
+export const practice = { settings: { 'isolation.level': 'read_committed' }, consumer: plain };

@@ -1,5 +1,5 @@
 // The shop reserves an item in Redis and queues the order. A consumer writes it to the database.
-import { defineLab, type LabMessage, type LabRedisScript } from 'mqlab';
+import { defineLab, type LabMessage, type LabOutcome, type LabRedisScript } from 'mqlab';
 
 /** The body of a Lua script: one item for each buyer, while there are any. */
 export function reserve({ get, set }: LabRedisScript, order: LabMessage): boolean {
@@ -83,3 +83,15 @@ export default defineLab({
   // A graceful shutdown finishes the request.
   expect: ({ fault }) => ({ bug: fault === 'restart' ? 'pass' : ['no-loss'] }),
 });
+
+/** Each item that has left the stock is in an order. */
+function stockAddsUp({ tables, redis, parameters }: LabOutcome): true | string {
+  const sold = tables.orders!.length;
+  const isRight = redis.stock >= 0 && redis.stock + sold === parameters.stock;
+  return (
+    isRight || `The stock was ${parameters.stock}. Now Redis has ${redis.stock} left, and the orders have ${sold}.`
+  );
+}
+
+/** The practice task also counts the items. */
+export const practice = { checks: ['no-loss', 'no-duplicates', stockAddsUp] };

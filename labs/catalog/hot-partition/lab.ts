@@ -1,5 +1,5 @@
 // One large merchant fills one partition. A salt spreads its events, and lets a refund overtake its payment.
-import { defineLab, type LabMessage, type LabProducerContext } from 'mqlab';
+import { defineLab, type LabMessage, type LabOutcome, type LabProducerContext } from 'mqlab';
 
 export const MERCHANT = 'acme';
 
@@ -58,3 +58,7 @@ export default defineLab({
     bug: salts === 1 || partitions === 1 ? 'pass' : salts < 3 || partitions === 2 ? 'either' : 'fail',
   }),
 });
+
+/** Without faults, the merchant's events are spread. */
+export const practiceGoal = ({ topics }: LabOutcome): true | string =>
+  new Set(topics.orders!.map(({ partition }) => partition)).size > 1 || 'One partition gets all events.';

@@ -1,5 +1,5 @@
 // A campaign and login codes have a topic and a worker each, but one mail provider. It allows 5 mails per second.
-import { defineLab, type LabContext, type LabRecord } from 'mqlab';
+import { defineLab, type LabContext, type LabOutcome, type LabRecord } from 'mqlab';
 
 /** The provider, modeled as a script with one token bucket for the whole account. Returns the HTTP status. */
 function post({ redis, clock }: LabContext, mail: LabRecord): Promise<number> {
@@ -80,3 +80,14 @@ export default defineLab({
     };
   },
 });
+
+/** No login code arrives after its lifetime, and the provider's limit holds. */
+function withinLimits({ effects, parameters }: LabOutcome): true | string {
+  const late = effects.find((mail) => mail.value === 'code' && mail.appliedAtMs - mail.sentAtMs > parameters.lifetime);
+  if (late !== undefined) return `${late.id} had expired when it was sent.`;
+  const early = effects.find(({ appliedAtMs }, at) => appliedAtMs - effects[0]!.appliedAtMs < (at - 5) * 200);
+  return early === undefined || `${early.id} exceeds the provider's limit.`;
+}
+
+/** In the practice task, the learner can edit `post` and `deliver`. */
+export const practice = { checks: ['no-loss', 'no-duplicates', withinLimits] };

@@ -1,5 +1,5 @@
 // One consumer hands its records to several workers. The events of one order must still be applied in order.
-import { defineLab, type LabContext, type LabRecord } from 'mqlab';
+import { defineLab, type LabContext, type LabOutcome, type LabRecord } from 'mqlab';
 
 /** FNV-1a, with a final mix for the low bits. */
 export function hash(key: string | null): number {
@@ -65,3 +65,9 @@ export default defineLab({
   // With one worker, a pool cannot reorder.
   expect: ({ workers }) => ({ bug: workers > 1 ? ['key-order'] : 'pass' }),
 });
+
+/** Without faults, the payments of different orders overlap. */
+export function practiceGoal({ effects }: LabOutcome): true | string {
+  const times = effects.flatMap(({ value, appliedAtMs }) => (value === 'paid' ? appliedAtMs : []));
+  return times.some((ms, at) => ms - times[at - 1]! < 150) || 'No two payments were processed in parallel.';
+}

@@ -1,5 +1,5 @@
 // A topic gets more partitions while orders wait in it. A key moves, and its payment overtakes its order.
-import { defineLab, type LabContext, type LabOffsets, type LabProducerContext } from 'mqlab';
+import { defineLab, type LabContext, type LabOffsets, type LabOutcome, type LabProducerContext } from 'mqlab';
 
 /** Sends every event, and grows the topic before the first payment. */
 async function sendAll({ source, producer, parameters }: LabProducerContext, grow: (total: number) => Promise<void>) {
@@ -64,3 +64,10 @@ export default defineLab({
   // A short backlog can be gone before the consumers have found the new partitions.
   expect: ({ orders, 'handler-time': ms }) => ({ bug: orders >= 6 && ms >= 500 ? 'fail' : 'either' }),
 });
+
+/** Without faults, the topic grows after the orders are created, and some payments use a new partition. */
+export function practiceGoal({ topics }: LabOutcome): true | string {
+  const moved = topics.orders!.filter(({ partition }) => partition > 0);
+  if (moved.some(({ value }) => value === 'created')) return 'The topic grew before the orders were created.';
+  return moved.length > 0 || 'No payment uses a new partition.';
+}

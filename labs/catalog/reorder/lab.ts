@@ -40,3 +40,6 @@ export default defineLab({
     return { bug: canOvertake ? ['key-order', 'no-duplicates'] : ['no-duplicates'] };
   },
 });
+
+/** The practice task starts with these values of the parameters. */
+export const practice = { settings: { 'enable.idempotence': false, 'max.in.flight.requests.per.connection': 5 } };

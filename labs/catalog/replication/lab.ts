@@ -41,3 +41,6 @@ export default defineLab({
     bug: acks === 'all' || ms < 1500 ? 'pass' : ms > 3500 ? ['no-loss'] : 'either',
   }),
 });
+
+/** The practice task starts with these values of the parameters. */
+export const practice = { settings: { acks: 1 } };

@@ -4,8 +4,10 @@ import { defineLab, type LabOutcome } from 'mqlab';
 const CHECK_MS = 100;
 
 /** An order may outlive the retention by one segment and one retention check. */
-function isGoneInTime({ records, applied, store, parameters }: LabOutcome): true | string {
-  const limitMs = parameters['retention.ms'] + parameters['segment.ms'] + 2 * CHECK_MS;
+const isGoneInTime = (outcome: LabOutcome): true | string =>
+  isGoneAfter(outcome, outcome.parameters['retention.ms'] + outcome.parameters['segment.ms'] + 2 * CHECK_MS);
+
+function isGoneAfter({ records, applied, store }: LabOutcome, limitMs: number): true | string {
   const old = applied.find(({ sentAtMs }) => store.readAtMs - sentAtMs > limitMs);
   if (old === undefined) return true;
   return `${old.id} is still in the log after ${Math.round(store.readAtMs - old.sentAtMs)} ms, with ${records.at(-1)!.id}.`;
@@ -53,3 +55,10 @@ export default defineLab({
     bug: interval + 600 < keepMs && (orders - 1) * interval > keepMs + segmentMs ? 'fail' : 'either',
   }),
 });
+
+/** The practice task leaves the size of a segment to the learner. */
+export const practice = { checks: [(outcome: LabOutcome) => isGoneAfter(outcome, 2700), isKeptLongEnough] };
+
+/** The audit takes place. */
+export const practiceGoal = ({ records, store }: LabOutcome): true | string =>
+  store.readAtMs >= records.at(-1)!.sentAtMs - 700 || 'The audit has not read the topic after the last order.';

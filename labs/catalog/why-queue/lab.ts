@@ -85,3 +85,12 @@ export default defineLab({
     bug: retries * 1000 > downtime ? 'pass' : retries * 1200 < downtime ? 'fail' : 'either',
   }),
 });
+
+/** While a service is down, its work waits outside the checkout's process, which is p1. */
+function isDecoupled({ effects }: LabOutcome): true | string {
+  const held = effects.find(({ process, sentAtMs, appliedAtMs }) => process === 'p1' && appliedAtMs - sentAtMs > 3000);
+  return held === undefined || `The checkout held ${held.id} until ${held.effect} was back.`;
+}
+
+/** In the practice task, retries in the checkout are no way out. */
+export const practice = { checks: [answered, 'no-loss', isDecoupled] };

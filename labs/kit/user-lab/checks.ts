@@ -18,7 +18,7 @@ import type { Topic } from './file/application.ts';
 import { type Application, type Encoded, outsideRun, type Setup } from './file/definition.ts';
 import { checksIn } from './file/variants.ts';
 import { skippedIn } from './output/skipped-time.ts';
-import type { UserPlan } from './plan.ts';
+import { type UserPlan, WHOLE_POLL } from './plan.ts';
 import { commitsOfSeeks, withAutoCommits } from './run/commits.ts';
 import type { RunEnd } from './run/run.ts';
 import { SOURCE } from './run/source.ts';
@@ -266,12 +266,15 @@ function judgePlace(
 }
 
 function ownCheck(judged: Judged, at: number): Check {
-  const { program } = judged.setup;
+  const { setup, application, plan, records } = judged;
+  const { program } = setup.exam ?? setup;
+  const isCalm =
+    records.length === application.records.length && plan.faults.length === 0 && plan.pollRecords === WHOLE_POLL;
   return oneCheck('USER-CHECK', ({ history }, findings) => {
     const instance = outsideRun(program);
-    const check = checksIn(instance.load() as LabDefinition, judged.application.side)[at] as (
-      outcome: LabOutcome,
-    ) => unknown;
+    const checks =
+      setup.exam?.checksOf(instance, isCalm) ?? checksIn(instance.load() as LabDefinition, application.side);
+    const check = checks[at] as (outcome: LabOutcome) => unknown;
     const problem = instance.attempt(() => {
       try {
         const result = check(outcomeOf(judged, history));

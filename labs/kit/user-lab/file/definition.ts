@@ -163,6 +163,12 @@ export interface Setup {
   /** The names of its variants, in order. */
   readonly sides: readonly Side[];
   readonly applications: Readonly<Record<Side, Application>>;
+  /** In a practice task, another file has the check functions. They also decide which records a producer must accept. */
+  readonly exam?: {
+    readonly program: Program;
+    /** @param isCalm The run has every record and no fault, and each poll returns all that it can. */
+    readonly checksOf: (instance: Instance, isCalm: boolean) => readonly LabCheck[];
+  };
 }
 
 /** The same lab, with changes to one variant. */
@@ -231,9 +237,14 @@ export function definitionOf(
 }
 
 /** @param input The user's `--input`. It replaces the lab's records, which lend it their delays and headers. */
-export function setupOf(program: Program, given: ParameterValues, input?: readonly Partial<InputRecord>[]): Setup {
+export function setupOf(
+  program: Program,
+  given: ParameterValues,
+  input?: readonly Partial<InputRecord>[],
+  load = definitionOf,
+): Setup {
   const instance = outsideRun(program);
-  const definition = definitionOf(program, instance);
+  const definition = load(program, instance);
   const values = Object.freeze(withDefaults(definition.parameters, given));
   const resolve: Resolve = (field) => (typeof field === 'function' ? instance.attempt(() => field(values)) : field);
   return inFile(program, () => {

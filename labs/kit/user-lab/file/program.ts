@@ -119,11 +119,16 @@ export class Instance {
 
   /** Evaluates the lab file, and returns its default export. */
   load(): unknown {
+    const exported = this.exports();
+    return exported?.__esModule ? exported.default : exported;
+  }
+
+  /** The same, with all its exports. */
+  exports(): Record<string, unknown> {
     const { sources, path } = this.#program;
     // A missing file is not an exception of the user's code.
     sources.compiled(sources.file(path));
-    const exported = this.attempt(() => this.runtime.loader.load(sources.file(path))) as Record<string, unknown>;
-    return exported?.__esModule ? exported.default : exported;
+    return this.attempt(() => this.runtime.loader.load(sources.file(path))) as Record<string, unknown>;
   }
 
   /** Calls synchronous code of the user's. */

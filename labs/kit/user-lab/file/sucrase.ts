@@ -11,17 +11,22 @@ import tokenizer from 'sucrase/dist/parser/tokenizer/types.js';
 // @ts-expect-error
 import parser from 'sucrase/dist/parser/traverser/base.js';
 
-interface Token {
+export interface Token {
   readonly type: number;
+  readonly isType: boolean;
   readonly start: number;
   readonly end: number;
 }
 
 export const { transform }: typeof Sucrase = sucrase;
 
-/** The tokens that the last `transform` read as names, even if it failed. */
-export function lastNames(): Token[] {
+/** The tokens that the last `transform` read, even if it failed. */
+export function lastTokens(): readonly Token[] {
   // The bundler would look for `parser.state` among the exports that exist before the first parse.
-  const { tokens }: { readonly tokens: readonly Token[] } = Reflect.get(parser, 'state');
-  return tokens.filter(({ type }) => type === tokenizer.TokenType.name);
+  return Reflect.get(parser, 'state').tokens;
 }
+
+/** The transform of TypeScript removes it. */
+export const isOfType = ({ type, isType }: Token): boolean => isType || type === tokenizer.TokenType.nonNullAssertion;
+
+export const lastNames = (): Token[] => lastTokens().filter(({ type }) => type === tokenizer.TokenType.name);

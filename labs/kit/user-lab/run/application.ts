@@ -1,5 +1,6 @@
 /** Runs the user's program in one process, with the context that `define-lab.ts` promises. */
 import type { ClientDriver } from '../../drivers/driver.ts';
+import { NOTES } from '../../history/notes.ts';
 import type { LabClock, LabDefinition, LabProgramContext } from '../define-lab.ts';
 import { isNamed } from '../file/roles.ts';
 import { DURATION_MS_MAX, within } from '../file/shapes.ts';
@@ -80,9 +81,12 @@ export function runApplication(
       await life.sleep(LOOK_MS);
     if (continues()) return new Promise(() => {});
     const polled = consumer === undefined ? 'source' : 'consumer';
-    instance.refuse(
-      `${isNamed(role) ? role.program : side} returned. It must poll in a loop: while (${polled}.running) { … }. For a process that exits, call close() or crash()`,
-    );
+    const problem = `${isNamed(role) ? role.program : side} returned. It must poll in a loop: while (${polled}.running) { … }`;
+    if (run.setup.exam === undefined) instance.refuse(`${problem}. For a process that exits, call close() or crash()`);
+    // A practice task grades it as a stall.
+    if (!run.recorder.operations.some((each) => each.process === NOTES.stall))
+      run.recorder.note(NOTES.stall, { type: 'store', text: `${problem}.` });
+    return context.crash();
   };
   /** As in Node.js, a process that handles the signal exits when it has nothing left to do. */
   const terminate = async (): Promise<void> => {

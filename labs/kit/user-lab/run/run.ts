@@ -284,7 +284,8 @@ async function finish(parts: Parts, isCutOff: boolean): Promise<Pick<RunEnd, 'is
   const kept = supply.accepted.find((id) => !activity.handled.has(id) && stored.includes(`"id":"${id}"`));
   if (kept !== undefined && stalls.length === 0) stalls.push(`${kept} is still in the store.`);
   const [open] = supply.unaccepted;
-  if (open !== undefined && (mustCommit || !isSourceDrained)) stalls.push(`The producer never accepts ${open}.`);
+  const mustAccept = mustCommit && run.setup.exam === undefined;
+  if (open !== undefined && (mustAccept || !isSourceDrained)) stalls.push(`The producer never accepts ${open}.`);
   const stray = await strayCommit(parts);
   if (stray !== undefined) recorder.note(NOTES.stray, { type: 'store', text: stray });
   for (const text of stalls) recorder.note(NOTES.stall, { type: 'store', text });
