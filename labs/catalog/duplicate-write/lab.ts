@@ -1,6 +1,6 @@
 // The broker stores a record, and its response is lost. The producer cannot know that, and retries.
 // Try `--sweep enable.idempotence=false,true --sweep resend=never,on-error`.
-import { defineLab } from 'mqlab';
+import { defineLab, type LabOutcome } from 'mqlab';
 
 export default defineLab({
   title: 'Duplicate writes',
@@ -50,9 +50,13 @@ export default defineLab({
   }),
 });
 
-/** In the practice task, giving up on an order is no way out. */
-export const practice = {
-  settings: { 'enable.idempotence': false },
-  faults: ['lost-response', 'kill-broker'],
-  checks: ['no-duplicates', 'no-loss', 'no-stall'],
-};
+/** An order is refused only if the client has given up on it. */
+function acceptsAll({ records, accepted, faults }: LabOutcome): true | string {
+  const refused = records.find(({ id }) => !accepted.some((order) => order.id === id));
+  return (
+    refused === undefined || faults.includes('send-error') || `The customer who ordered ${refused.id} got an error.`
+  );
+}
+
+/** In the practice task, doing without retries is no way out. */
+export const practice = { settings: { 'enable.idempotence': false }, checks: ['no-duplicates', 'no-loss', acceptsAll] };

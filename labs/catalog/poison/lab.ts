@@ -1,5 +1,5 @@
 // One event of an order keeps failing. Moving it out of the way is easy, but the order's next event must not overtake it.
-import { defineLab, type LabContext, type LabMessage, type LabTransaction } from 'mqlab';
+import { defineLab, type LabContext, type LabMessage, type LabOutcome, type LabTransaction } from 'mqlab';
 
 /** Tries an event in place, and says whether it succeeded. Meanwhile, its partition waits. */
 async function handle({ store, clock, parameters }: LabContext, event: LabMessage): Promise<boolean> {
@@ -83,3 +83,13 @@ export default defineLab({
     bug: retries * backoff > 2 * failsFor ? 'pass' : retries === 0 && backoff > failsFor ? ['key-order'] : 'either',
   }),
 });
+
+/** While an event of order-17 fails, order-18 does not wait for it. */
+function isNotBlocked({ effects, faults }: LabOutcome): true | string {
+  const at = effects.findIndex(({ key }) => key === 'order-18');
+  const late = effects.slice(0, Math.max(0, at)).find(({ sentAtMs, appliedAtMs }) => appliedAtMs - sentAtMs > 1400);
+  return faults.join() !== 'poison' || late === undefined || `${effects[at]!.id} had to wait for ${late.id}.`;
+}
+
+/** In the practice task, retries in place are no way out. */
+export const practice = { checks: ['key-order', 'no-loss', isNotBlocked] };

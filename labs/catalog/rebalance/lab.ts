@@ -1,5 +1,5 @@
 // A slow database call keeps a consumer from polling, so the group removes it and its payments are charged again.
-import { defineLab, type LabRecord } from 'mqlab';
+import { defineLab, type LabOutcome, type LabRecord } from 'mqlab';
 
 export default defineLab({
   title: 'A batch that outlasts max.poll.interval.ms',
@@ -64,3 +64,12 @@ export default defineLab({
     bug: callMs > interval + 1000 ? 'fail' : callMs > interval - 500 ? 'either' : 'pass',
   }),
 });
+
+/** Only a crash may repeat a payment. */
+function isChargedOnce({ applied, faults }: LabOutcome): true | string {
+  const again = applied.find(({ id }, at) => applied.findIndex((each) => each.id === id) < at);
+  return again === undefined || faults.includes('crash') || `${again.id} was applied more than once.`;
+}
+
+/** In the practice task, a crash exposes a commit that comes too early. */
+export const practice = { faults: ['slow-store', 'crash'], checks: [isChargedOnce, 'no-loss', 'no-rewind'] };

@@ -318,6 +318,7 @@ function outcomeOf({ setup, application, records, end }: Judged, history: Histor
     topics: Object.fromEntries(
       application.topics.map(({ name }) => [name, logged.filter(({ topic }) => topic === name)]),
     ),
+    faults: end().fired.map(({ kind }) => kind),
     parameters: setup.values,
   };
 }

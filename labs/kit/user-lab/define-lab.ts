@@ -311,6 +311,8 @@ export interface LabOutcome<Values = Json> {
   readonly redis: Readonly<Record<string, Json>>;
   /** The contents of each topic. */
   readonly topics: Readonly<Record<string, readonly LabRecord[]>>;
+  /** The faults of the run, in order. With them, a check can excuse what only a crash explains. */
+  readonly faults: readonly LabFault[];
   readonly parameters: Values;
 }
 

@@ -65,6 +65,7 @@ export const WRONG_REPAIRS: Readonly<Record<string, Readonly<Record<string, Repa
   },
   'duplicate-write': {
     'no retries': ["'enable.idempotence': false", '$&, retries: 0'],
+    'idempotence, and a second send': ["idempotence': false", "idempotence': true", "=== 'on-error'", ''],
     'one request in flight': ["'enable.idempotence': false", "$&, 'max.in.flight.requests.per.connection': 1"],
   },
   eos: {
@@ -105,10 +106,15 @@ export const WRONG_REPAIRS: Readonly<Record<string, Readonly<Record<string, Repa
   },
   poison: {
     'the dead-letter queue at once': ["isRetry ? 'dead' : 'retry'", "'dead'"],
+    'retries in place': ['attempt <= parameters.retries', '', 'clock.sleep(parameters.backoff)', 'clock.sleep(100)'],
     'no wait in the retry topic': ["isRetry ? 'dead' : 'retry'", "'retry'", /if \(isRetry\) await.*/, ''],
   },
   rebalance: {
     'one record per poll': ['parameters.interval }', "parameters.interval, 'max.poll.records': 1 }"],
+    'the commit first': [
+      PLAIN_LOOP,
+      'await consumer.commit(records); for (const record of records) await store.apply(record);',
+    ],
     'a commit after each record': [
       PLAIN_LOOP,
       'for (const record of records) { await store.apply(record); await consumer.commit(record); }',
