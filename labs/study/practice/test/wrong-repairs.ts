@@ -3,6 +3,15 @@ type Repair = readonly [old: string | RegExp, changed: string, ...more: (string 
 
 const ACKS = 'acks: 1';
 const PLAIN_LOOP = /for \(const record of records\) await store\.apply\(record\);\s+await consumer\.commit\(records\);/;
+const BUS_CALL = 'await handler(event);';
+/** A retry loop, and a chain of deliveries per handler. */
+const BUS_PARTS = [
+  'const subscribers',
+  `const last = new Map();
+  const retrying = (handler, event) =>
+    handler(event).catch(() => _context.clock.sleep(1000).then(() => retrying(handler, event)));
+  $&`,
+] as const;
 
 export const WRONG_REPAIRS: Readonly<Record<string, Readonly<Record<string, Repair>>>> = {
   acks: {
@@ -108,6 +117,17 @@ export const WRONG_REPAIRS: Readonly<Record<string, Readonly<Record<string, Repa
     'the dead-letter queue at once': ["isRetry ? 'dead' : 'retry'", "'dead'"],
     'retries in place': ['attempt <= parameters.retries', '', 'clock.sleep(parameters.backoff)', 'clock.sleep(100)'],
     'no wait in the retry topic': ["isRetry ? 'dead' : 'retry'", "'retry'", /if \(isRetry\) await.*/, ''],
+  },
+  'pub-sub': {
+    'a catch that logs the error': [BUS_CALL, 'await handler(event).catch(console.error);'],
+    'retries inside publish': [...BUS_PARTS, BUS_CALL, 'await retrying(handler, event);'],
+    'an unbounded queue per subscriber': [
+      ...BUS_PARTS,
+      BUS_CALL,
+      'last.set(handler, Promise.resolve(last.get(handler)).then(() => retrying(handler, event)));',
+      'async close() {}',
+      'async close() { await Promise.all(last.values()); }',
+    ],
   },
   rebalance: {
     'one record per poll': ['parameters.interval }', "parameters.interval, 'max.poll.records': 1 }"],
