@@ -33,6 +33,11 @@ export function escapeXml(text: string): string {
     .replaceAll("'", '&#39;');
 }
 
+/** An attribute value with its quotes. They are single, because JSON has many double quotes. */
+export function jsonAttribute(value: unknown): string {
+  return `'${escapeXml(JSON.stringify(value)).replaceAll('&quot;', '"')}'`;
+}
+
 /** Escapes text for a Markdown paragraph, list item, heading or table cell. The result is one line. */
 export function markdownText(text: string): string {
   return (

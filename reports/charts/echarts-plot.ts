@@ -53,9 +53,25 @@ function cleaned(svg: string, id: string, height: number): string {
     .replace(/<style[^>]*>[\s\S]*?<\/style>/g, '')
     .replace(/ (?:class="zr\d+-cls-\d+"|ecmeta_\w+="[^"]*"|pointer-events="\w+")/g, '')
     .replace(/(id="|url\(#)zr\d+-/g, `$1${id}-`)
-    .replaceAll(`style="font-size:${fontSize}px;font-family:${fontFamily};"`, `font-size="${fontSize}"`)
     .replace(/\n+/g, '');
-  return `<svg width="${chartWidth()}" height="${height}" viewBox="0 0 ${chartWidth()} ${height}" overflow="visible">${inner}</svg>`;
+  return `<svg width="${chartWidth()}" height="${height}" viewBox="0 0 ${chartWidth()} ${height}" overflow="visible">${compacted(inner)}</svg>`;
+}
+
+const DOT =
+  /<path d="M1 0A1 1 0 1 1 1 -0\.1A1 1 0 0 1 1 0" transform="matrix\(([\d.]+),0,0,\1,([^,]+),([^)]+)\)"( fill="#\w+")\/>/g;
+/** Consecutive grid lines, ticks or error bars that look the same. */
+const LINES = /<path d="M[\d. ]+L[\d. ]+"( fill="[#\w]+" stroke="[^>]*)\/>(?:<path d="M[\d. ]+L[\d. ]+"\1\/>)+/g;
+
+/** The same drawing in fewer bytes and elements, because the page has about 200 plots. The frame sets the font. */
+function compacted(svg: string): string {
+  return svg
+    .replaceAll('></path>', '/>')
+    .replace(/<path d="[^"]*" transform="[^"]*" fill="none"\/>/g, '')
+    .replace(DOT, '<circle r="$1" cx="$2" cy="$3"$4/>')
+    .replace(LINES, (lines, look) => `<path d="${lines.match(/(?<= d=")[^"]+/g)!.join('')}"${look}/>`)
+    .replaceAll(`font-family:${fontFamily};`, '')
+    .replaceAll(`px ${fontFamily}"`, 'px;"')
+    .replace(/style="font(?:-size)?: ?(\d+)px;"/g, 'font-size="$1"');
 }
 
 export const axisLook = {

@@ -1,6 +1,6 @@
 /** Tests the measurement, truncation and wrapping of text in charts. */
 import { expect, test } from 'vitest';
-import type { TimelineChart } from '../chart-spec.ts';
+import type { ScatterChart, TimelineChart } from '../chart-spec.ts';
 import { drawChart } from './draw.ts';
 import { cut, cutMiddle, textWidth, wrap } from './svg.ts';
 
@@ -41,4 +41,13 @@ test('a chart with long user values renders quickly and stays small', () => {
   // A linear algorithm takes seconds at most. A quadratic one takes minutes.
   expect(process.threadCpuUsage(began).user / 1000).toBeLessThan(5000);
   expect(svg.length).toBeLessThan(400_000);
+});
+
+test('a plot has one circle per point and one path for its grid, and names its font once', () => {
+  const axis = { name: 'time', unit: 's', min: 0, max: 10 };
+  const series: ScatterChart['series'] = [{ name: 'lag', points: [1, 5, 9].map((at) => [at, at]) }];
+  const svg = drawChart('dots', { type: 'scatter', title: 'Lag', source: '', x: axis, y: axis, series });
+  expect(svg.match(/<circle r="4.5" cx="[\d.]+" cy="[\d.]+"/g)).toHaveLength(3);
+  expect(svg.match(/<path d="(?:M[^M"]+){6}" fill="none" stroke="#dde2e8"\/>/g)).toHaveLength(1);
+  expect(svg.match(/system-ui/g)).toHaveLength(1);
 });

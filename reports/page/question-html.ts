@@ -3,7 +3,7 @@ import type { ChartSpec } from '../chart-spec.ts';
 import { drawDiagram, translatedDiagram } from '../charts/diagram.ts';
 import { drawChart } from '../charts/draw.ts';
 import { atWidth } from '../charts/theme.ts';
-import { escapeXml } from '../escape.ts';
+import { escapeXml, jsonAttribute } from '../escape.ts';
 import { formatNumber } from '../format.ts';
 import type { Language } from '../language/languages.ts';
 import { type Words, wordsOf } from '../language/words.ts';
@@ -78,7 +78,7 @@ ${evidence(question, sources)}
 
 /** The key terms of a card, for the quiz. */
 function termsData(terms: readonly string[]): string {
-  return ` data-terms="${escapeXml(JSON.stringify(terms))}"`;
+  return ` data-terms=${jsonAttribute(terms)}`;
 }
 
 function searchWords(question: Question): string {

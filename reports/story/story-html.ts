@@ -2,7 +2,7 @@
  * Renders a story as a list of steps, each with one row of a sequence diagram. The list is complete without JavaScript.
  * `page/script/player.js` steps through it, and the live player can refill it from a new run.
  */
-import { escapeXml } from '../escape.ts';
+import { escapeXml, jsonAttribute } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 import { outcomes, wordsOf } from '../language/words.ts';
 import type { NarratedStep, Narration } from './narrate.ts';
@@ -15,7 +15,7 @@ export function storyHtml(story: Narration, language: Language, run?: StoryRun):
   const steps = story.steps.map((step) => stepHtml(step, story.lanes.length, mark)).join('\n');
   const button = (name: string, label: string, sign = ''): string =>
     `<button type="button" data-do="${name}"${sign === '' ? '' : ` aria-label="${escapeXml(label)}" title="${escapeXml(label)}"`}>${escapeXml(sign || label)}</button>`;
-  const data = run === undefined ? '' : ` data-run="${escapeXml(JSON.stringify(run))}"`;
+  const data = run === undefined ? '' : ` data-run=${jsonAttribute(run)}`;
   return `<figure class="story${story.held ? ' held' : ''}" style="--lanes:${story.lanes.length}" data-replay="${escapeXml(story.replay)}"${data}>
 <div class="lanes" aria-hidden="true">${lanesHtml(story.lanes)}</div>
 <ol>
