@@ -1,18 +1,19 @@
 /**
  * Renders run data as reports: `<lab>.md` and `<lab>.evidence.md` in both languages, `bench-<name>.md`, `index.md`,
- * `charts/*.svg`, `data/*.json` and the offline page `index.html`. `renderReports` returns the files, and `buildReports` also writes them.
+ * `charts/*.svg`, `data/*.json`, the offline page `index.html`, and the evidence of recordings in `pages/recorded/`.
+ * `renderReports` returns the files, and `buildReports` also writes them.
  *
  * The same runs produce the same bytes in any order. If a template cannot be filled, no report is written, but the data
  * of new runs is still saved. Files that mqlab did not generate are never overwritten or deleted
  * (`generated-files.ts`).
  */
 
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawChart, drawWitness } from './charts/draw.ts';
 import { drawPipeline } from './charts/pipeline.ts';
 import { atWidth } from './charts/theme.ts';
-import { isGeneratedFile, OutputError, withMark, writeReportFiles } from './generated-files.ts';
+import { isGeneratedFile, OutputError, removeGenerated, withMark, writeReportFiles } from './generated-files.ts';
 import { guideFile } from './guide-markdown.ts';
 import { isLanguage, type Language, languages, perLanguage } from './language/languages.ts';
 import { wordsOf } from './language/words.ts';
@@ -23,6 +24,7 @@ import { listOwnReports } from './own-reports.ts';
 import { anchor, reportAnchor } from './page/inline-markdown.ts';
 import { narrowPath, type PageDocument } from './page/markdown-page.ts';
 import { renderPage } from './page/page.ts';
+import { guideFrom, PAGES, reportPage } from './page/report-page.ts';
 import { benchReportName, renderBench } from './render-bench.ts';
 import { renderEvidence } from './render-evidence.ts';
 import { renderIndex } from './render-index.ts';
@@ -31,13 +33,18 @@ import { pipelinePath, renderLesson } from './render-lesson.ts';
 import { chartName, type QuestionFile } from './render-summary.ts';
 import { type BenchRunData, benchRunSchema, type LabRunData, labRunSchema, type RunData } from './run-data.ts';
 import { questionProblems } from './study/check-question.ts';
+import { reportLanguage } from './study/fill.ts';
 import { translatedRun } from './study/labels.ts';
 import type { Question, Questions } from './study/load-questions.ts';
 import { localRuns } from './study/local-runs.ts';
-import { isRecorded, quotedRun } from './study/recorded.ts';
+import { isRecorded, lessonName, lessonRun, quotedRun } from './study/recorded.ts';
 import { loadReference } from './study/reference.ts';
 import { leadingResult } from './study/report-outlines.ts';
 import { cardsOf, studyFiles, summariesOf } from './study-site.ts';
+
+const RECORDED_PAGES = `${PAGES}/recorded`;
+
+type Report = PageDocument & { readonly file: string };
 
 type RenderOptions = {
   /** The questions of the study guide, from `loadQuestions()`. Without them, only the reports are rendered. */
@@ -91,19 +98,34 @@ function anchorsOf(lab: string): [file: string, anchor: string][] {
   ]);
 }
 
-/** The lessons of one lab and their evidence, and the charts of its translations. A recorded run has no evidence. */
+/** Draws the charts and the timelines of a run in English. */
+function addCharts(run: RunData, charts: Map<string, string>): void {
+  const report = runName(run);
+  const prefix = run.schema === labRunSchema ? lessonName(run) : report;
+  for (const [name, chart] of Object.entries(run.charts))
+    charts.set(chartPath(report, name), drawChart(chartId(prefix, name), chart));
+  if (run.schema !== labRunSchema) return;
+  for (const [name, witness] of Object.entries(run.witnesses)) {
+    if (isUnseen(run, name)) continue;
+    const timeline = witnessChartName(name);
+    charts.set(chartPath(report, timeline), drawWitness(chartId(prefix, timeline), witness));
+  }
+}
+
+/** The lessons of one lab and their evidence, and the charts of its translations. */
 function labReports(
   run: LabRunData,
   questions: readonly Question[],
   options: RenderOptions,
   charts: Map<string, string>,
-): (PageDocument & { readonly file: string })[] {
+): Report[] {
   const text = textOf(run, options);
+  const lessonId = lessonName(run);
   const placeOf = (language: Language) => ({
     run,
-    id: anchor(run.lab, language),
-    titleId: reportAnchor(run.lab, language),
-    file: reportFile(run.lab, language),
+    id: anchor(lessonId, language),
+    titleId: reportAnchor(lessonId, language),
+    file: reportFile(lessonId, language),
   });
   if (text !== undefined) return [{ ...placeOf('en'), markdown: renderLab(run, text) }];
   const fileOf: QuestionFile = ({ name }, language) => guideFile(name, language, primaryLanguage(options));
@@ -111,21 +133,51 @@ function labReports(
     if (language !== 'en') {
       for (const [name, chart] of Object.entries(translatedRun(run, language).charts)) {
         const translated = chartName(name, language);
-        charts.set(chartPath(run.lab, translated), drawChart(chartId(run.lab, translated), chart));
+        charts.set(chartPath(run.lab, translated), drawChart(chartId(lessonId, translated), chart));
       }
     }
     if (run.pipeline !== undefined) charts.set(pipelinePath(run.lab, language), drawPipeline(run.pipeline, language));
     const anchors = new Map([
-      ...anchorsOf(run.lab),
+      ...anchorsOf(lessonId),
       ...questions.map((question) => [fileOf(question, language), `#${anchor(question.id, language)}`] as const),
     ]);
     const { checkout } = options;
     const markdown = renderLesson(run, language, questions, { fileOf, checkout });
     const lesson = { ...placeOf(language), markdown, language, anchors };
-    if (isRecorded(run)) return lesson;
     const evidence = renderEvidence(run, language, questions, fileOf, checkout === undefined);
     const file = evidenceFile(run.lab, language);
     return [lesson, { id: evidenceAnchor(run.lab, language), file, markdown: evidence, language, anchors }];
+  });
+}
+
+/**
+ * Returns the lessons of a recording for the guide, and adds its evidence to `files` as separate pages.
+ *
+ * @param local The user's run of the lab, which the questions do not quote.
+ */
+function recordedLessons(
+  run: LabRunData,
+  local: LabRunData | undefined,
+  questions: readonly Question[],
+  options: RenderOptions,
+  files: Map<string, string>,
+): PageDocument[] {
+  const charts = new Map<string, string>();
+  addCharts(run, charts);
+  addNarrowChart(run, charts);
+  const pageOf = (file: string): string => file.replace(/md$/, 'html');
+  const evidenceFiles = languages.map((language) => evidenceFile(run.lab, language));
+  return labReports(run, questions, options, charts).flatMap(({ file, language = 'en', ...report }) => {
+    const isEvidence = evidenceFiles.includes(file);
+    const path = `${RECORDED_PAGES}/${pageOf(file)}`;
+    const [guide, pages] = isEvidence ? [guideFrom(path), ''] : ['', `${RECORDED_PAGES}/`];
+    const anchors = new Map([...report.anchors!].map(([each, place]) => [each, guide + place]));
+    for (const each of evidenceFiles) anchors.set(each, pages + pageOf(each));
+    if (local !== undefined)
+      anchors.set(reportFile(run.lab, language), `#${reportAnchor(run.lab, reportLanguage(local, language))}`);
+    const document = { ...report, language, anchors, charts };
+    if (isEvidence) files.set(path, reportPage(path, document));
+    return isEvidence ? [] : document;
   });
 }
 
@@ -150,17 +202,7 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
     .sort((a, b) => (a.bench < b.bench ? -1 : 1));
   const files = new Map<string, string>();
   const charts = new Map<string, string>();
-  for (const run of [...labs, ...benches]) {
-    const report = runName(run);
-    for (const [name, chart] of Object.entries(run.charts))
-      charts.set(chartPath(report, name), drawChart(chartId(report, name), chart));
-    if (run.schema === labRunSchema)
-      for (const [name, witness] of Object.entries(run.witnesses)) {
-        if (isUnseen(run, name)) continue;
-        const timeline = witnessChartName(name);
-        charts.set(chartPath(report, timeline), drawWitness(chartId(report, timeline), witness));
-      }
-  }
+  for (const run of [...labs, ...benches]) addCharts(run, charts);
   const questions = writtenQuestions(labs, options);
   const claimsFile = questions.length === 0 ? 'index.md' : 'claims.md';
   const labAnchors = new Map(labs.flatMap(({ lab }) => anchorsOf(lab)));
@@ -189,15 +231,14 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
   for (const [path, text] of files) if (path.endsWith('.md')) files.set(path, withMark(text));
   if (options.isMarkdownOnly) return files;
   for (const run of [...labs, ...benches]) files.set(`data/${runName(run)}.json`, runDataText(run));
-  // Only the page has these reports, so their charts are not written.
-  const pageCharts = new Map(charts);
-  const recordedReports = [...byLab.values()].filter(isRecorded).flatMap((run) => {
-    const summary = withLeadingResult(run);
-    for (const [name, chart] of Object.entries(summary.charts))
-      pageCharts.set(chartPath(run.lab, name), drawChart(chartId(run.lab, name), chart));
-    return labReports(summary, questions, options, pageCharts);
-  });
-  for (const run of [...byLab.values()].filter(isRecorded).concat(labs)) addNarrowChart(run, pageCharts);
+  const recordedReports = [...byLab.values()]
+    .map(lessonRun)
+    .filter(isRecorded)
+    .flatMap((run) => {
+      const local = labs.find(({ lab }) => lab === run.lab);
+      return recordedLessons(run, local, questions, options, files);
+    });
+  for (const run of labs) addNarrowChart(run, charts);
   const page = {
     title: options.title ?? (questions.length === 0 ? 'mqlab reports' : wordsOf(language).title),
     language,
@@ -208,7 +249,7 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
     reference,
     cards,
     documents: [...documents, ...recordedReports],
-    charts: pageCharts,
+    charts,
     engine: questions.length === 0 ? undefined : options.engine,
   };
   files.set('index.html', renderPage(page));
@@ -220,7 +261,7 @@ function addNarrowChart(run: LabRunData, charts: Map<string, string>): void {
   for (const language of languages)
     for (const [leading, chart] of Object.entries(translatedRun(withLeadingResult(run), language).charts)) {
       const name = chartName(leading, language);
-      const svg = atWidth('narrow', () => drawChart(chartId(run.lab, `${name}-narrow`), chart));
+      const svg = atWidth('narrow', () => drawChart(chartId(lessonName(run), `${name}-narrow`), chart));
       charts.set(narrowPath(chartPath(run.lab, name)), svg);
     }
 }
@@ -274,7 +315,7 @@ export function buildReports(options: BuildOptions): string[] {
     const files = renderReports([...byName.values()], options);
     writeReportFiles(options.outDir, files);
     listOwnReports(options.outDir);
-    removeOldCharts(options.outDir, files, new Set(byName.keys()));
+    removeObsolete(options.outDir, files, new Set(byName.keys()));
     return [...files.keys()];
   } catch (error) {
     // A run took minutes, so its data is saved even if its report cannot be.
@@ -293,12 +334,11 @@ function ownRunData(directory: string): RunData[] {
     .map((file) => readRunData(file));
 }
 
-/** Deletes the generated charts that the rebuilt reports no longer have. */
-function removeOldCharts(outDir: string, files: ReadonlyMap<string, string>, reports: ReadonlySet<string>): void {
-  const directory = join(outDir, 'charts');
-  for (const name of existsSync(directory) ? readdirSync(directory) : []) {
+/** Deletes the generated charts and pages that the rebuilt reports no longer have. */
+function removeObsolete(outDir: string, files: ReadonlyMap<string, string>, reports: ReadonlySet<string>): void {
+  removeGenerated(join(outDir, 'charts'), (name) => {
     const report = /^([a-z][a-z0-9-]*)\.[\w.-]+\.svg$/.exec(name)?.[1] ?? '';
-    const file = join(directory, name);
-    if (reports.has(report) && !files.has(`charts/${name}`) && isGeneratedFile(file)) rmSync(file);
-  }
+    return reports.has(report) && !files.has(`charts/${name}`);
+  });
+  removeGenerated(join(outDir, RECORDED_PAGES), (name) => !files.has(`${RECORDED_PAGES}/${name}`));
 }

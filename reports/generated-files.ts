@@ -8,7 +8,17 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { accessSync, constants, existsSync, lstatSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import { attempt } from '@mqlab/core/support/errors.ts';
 import { readExisting } from './existing-files.ts';
@@ -79,6 +89,17 @@ export function writeReportFiles(directory: string, files: ReadonlyMap<string, s
       writeFileSync(file, content);
     });
   }
+}
+
+/** The names in a directory, in order. It has none if it does not exist. */
+export function namesInDirectory(directory: string): string[] {
+  return attempt(() => readdirSync(directory).sort()) ?? [];
+}
+
+/** Deletes the generated files of a directory whose names are obsolete. */
+export function removeGenerated(directory: string, isObsolete: (name: string) => boolean): void {
+  for (const name of namesInDirectory(directory))
+    if (isObsolete(name) && isGeneratedFile(join(directory, name))) rmSync(join(directory, name));
 }
 
 /** Only a write shows a full disk, a read-only mount or a link that leads nowhere. It creates no directory. */

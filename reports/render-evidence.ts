@@ -1,18 +1,24 @@
 /**
  * Renders the evidence for a lab's lesson: its claims, all limits, every run with its replay command, the
  * counterexamples, the other results, the method, and the source files that the lesson links to.
+ *
+ * A recording has only a part of this (`study/record.ts`), and its evidence says so.
  */
 import { markdownProse, markdownText } from './escape.ts';
+import { formatNumber } from './format.ts';
 import type { Language } from './language/languages.ts';
 import { reportWords } from './language/report-words.ts';
 import { wordsOf } from './language/words.ts';
 import {
+  claimVerdictText,
   codeBlock,
   evidenceFile,
   groupsOf,
+  markdownTable,
   repeatedWitnesses,
   replayBlock,
   reportFile,
+  runVerdictText,
   setupLine,
   tableBlock,
   verdictBox,
@@ -36,6 +42,7 @@ import {
 import type { LabRunData } from './run-data.ts';
 import { translatedRun } from './study/labels.ts';
 import type { Question } from './study/load-questions.ts';
+import { isRecorded, lessonName } from './study/recorded.ts';
 import { leadingResult } from './study/report-outlines.ts';
 import { systemsOfClaim, tableWithSystems, testedOn } from './systems.ts';
 
@@ -49,7 +56,7 @@ export function renderEvidence(
 ): string {
   const words = reportWords[language];
   const run = translatedRun(original, language);
-  const lead = words.evidenceLead(reportFile(run.lab, language));
+  const lead = words.evidenceLead(reportFile(lessonName(run), language));
   const other = evidenceFile(run.lab, language === 'en' ? 'zh' : 'en');
   const unexpected = unexpectedClaims(run);
   const repeated = repeatedWitnesses(run.witnesses);
@@ -57,10 +64,11 @@ export function renderEvidence(
     repeated.has(name) ? [] : witnessBlock(run.lab, name, witness, words, false),
   );
   const hasVerdicts = run.verdicts.length > 0;
-  const files = hasFiles ? run.files : undefined;
+  const files = hasFiles && !isRecorded(run) ? run.files : undefined;
   const related = questionsOf(run.lab, questions);
   return joinBlocks([
     ...headBlocks(run, language, words.evidenceTitle(run.title), lead, other),
+    isRecorded(run) ? words.recordedEvidence(run.lab, run.startedAt.slice(0, 10)) : '',
     ...section(words.finding, [
       unexpected.length > 0 ? words.unexpected(wordsOf(language).list(unexpected)) : headlineOf(run, language),
       ...(run.summary?.[language].details?.map(markdownProse) ?? []),
@@ -71,8 +79,7 @@ export function renderEvidence(
     trapOf(run, related[0], language),
     ...section(words.verdicts, [
       run.verdicts.some(({ measurement }) => measurement === undefined) ? words.methodText : '',
-      hasVerdicts ? setupLine(run, words) : '',
-      ...judgedClaims(run).map((claim) => verdictBox(run, claim, words, false)),
+      ...(hasVerdicts ? verdictBlocks(run, language) : []),
     ]),
     ...section(
       words.counterexamples,
@@ -87,6 +94,27 @@ export function renderEvidence(
       section(words[kind], files?.[kind] ? [codeBlock(files[kind])] : []),
     ),
   ]);
+}
+
+function verdictBlocks(run: LabRunData, language: Language): string[] {
+  const words = reportWords[language];
+  if (!isRecorded(run))
+    return [setupLine(run, words), ...judgedClaims(run).map((claim) => verdictBox(run, claim, words, false))];
+  // A recorded row has the runs of all scenarios of its claim and variant, and everything else of one scenario.
+  const rows = run.verdicts.map(({ claim, variant, runs, scenario = '–', verdict, measurement }) => [
+    measurement === undefined ? `${claim} · ${words.term(variant)}` : claim,
+    formatNumber(runs),
+    markdownProse(scenario),
+    measurement === undefined
+      ? runVerdictText(verdict, words)
+      : `${claimVerdictText(measurement.found, words)} (${words.term(measurement.basis)})`,
+  ]);
+  return [
+    markdownTable(
+      words.recordedColumns.map((name) => ({ name })),
+      rows,
+    ),
+  ];
 }
 
 function counterexamplesLead({ witnesses }: LabRunData, language: Language): string {
@@ -105,9 +133,9 @@ function claimBlocks(run: LabRunData, language: Language): string[] {
     where: markdownText(testedOn(systemsOfClaim(run, id), language)),
     id,
   }));
-  // The reader can skip a claim that is plainly true. The others need their reason.
+  // The reader can skip a claim that is plainly true. The others need their reason. A recording has it only here.
   const item = ({ id, text, verdict, scope }: (typeof claims)[number]): string => {
-    const reason = verdict === 'confirmed' ? '' : ` ${markdownProse(words.sentence(scope, true))}`;
+    const reason = verdict === 'confirmed' && !isRecorded(run) ? '' : ` ${markdownProse(words.sentence(scope, true))}`;
     return `- ${verdictSigns[verdict]} **${words.verdicts[verdict]}** (${id}) ${words.quoted(markdownProse(text))}${reason}`;
   };
   if (claims.length === 0) return [];

@@ -28,7 +28,7 @@ import type { LabRunData, RunLesson } from './run-data.ts';
 import { scenarioResult } from './scenario-results.ts';
 import { translatedRun } from './study/labels.ts';
 import type { Question } from './study/load-questions.ts';
-import { isRecorded } from './study/recorded.ts';
+import { isRecorded, lessonName, standInOf } from './study/recorded.ts';
 import { leadingResult } from './study/report-outlines.ts';
 
 /** As `wc -w` counts them. */
@@ -55,16 +55,18 @@ export function renderLesson(
   const isTold = isMeasurement || lesson?.cause.length !== 0 || Object.keys(run.witnesses).length > 0;
   const story = isTold ? storyBlocks(run, language, questions) : { failure: [], fix: [] };
   const leading = leadingResult(run);
+  const evidence = evidenceFile(run.lab, language);
   const lead = isRecorded(run)
-    ? words.recordedLead(run.lab, run.startedAt.slice(0, 10))
-    : words.lead(evidenceFile(run.lab, language));
+    ? words.recordedLead(run.lab, run.startedAt.slice(0, 10), evidence)
+    : words.lead(evidence);
   const fix = section(words.fix, [...prose('fix'), ...story.fix, ...pipelineBlocks(run, language)]);
   const result = section(words.result, [
     leading === undefined ? '' : resultBlock(run, leading, language),
     ...prose('result'),
   ]);
   const body = [
-    ...headBlocks(run, language, run.title, lead, reportFile(run.lab, language === 'en' ? 'zh' : 'en')),
+    ...headBlocks(run, language, run.title, lead, reportFile(lessonName(run), language === 'en' ? 'zh' : 'en')),
+    standInOf(run) === undefined ? '' : words.ownRun(reportFile(run.lab, language)),
     headlineOf(run, language),
     ...paragraphs.map(markdownProse),
     ...section(words.whiteboard, stepBlocks(lesson?.steps ?? [])),
@@ -136,7 +138,7 @@ function fileBlocks(run: LabRunData, language: Language, { checkout }: LessonLin
   const { path } = files[kind]!;
   const listed = `${evidenceFile(run.lab, language)}#${words[kind].toLowerCase()}`;
   const target = checkout === undefined ? listed : checkout + encodeURI(path).replace(/[()]/g, '\\$&');
-  // A recorded run has no evidence to link to.
+  // A recording does not have the file's text.
   const link = isRecorded(run) ? markdownCode(path) : `[${markdownCode(basename(path))}](${target})`;
   const ofOthers = kind === 'starter' ? words.starterLead : words.measurementLead;
   const lead = files.commands[0]!.includes(' lab new ') ? words.filesLead : ofOthers;

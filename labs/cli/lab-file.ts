@@ -3,8 +3,8 @@ import { basename, join, relative } from 'node:path';
 import { note, say, sayJson } from '@mqlab/core/cli/kit/output.ts';
 import { Progress } from '@mqlab/core/cli/kit/progress.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
-import { listOwnReports } from '@mqlab/reports/own-reports.ts';
+import { checkReportPaths } from '@mqlab/reports/generated-files.ts';
+import { writeOwnReport } from '@mqlab/reports/own-reports.ts';
 import * as v from 'valibot';
 import { parseReplayToken, ReplayTokenError } from '../kit/engine/replay-token.ts';
 import { clusterFlags, setFlags } from '../kit/engine/rows.ts';
@@ -67,8 +67,7 @@ export async function runFile([file]: readonly string[], flags: RunFlags): Promi
   }).finally(() => progress.clear());
   if (!flags.json) say(summaryOf(result, language));
   const files = [...reportFiles(result, commandsOf(opened), language)];
-  writeReportFiles(flags.out, new Map(files.map(([path, text]) => [placed(path), text])));
-  listOwnReports(flags.out);
+  writeOwnReport(flags.out, new Map(files.map(([path, text]) => [placed(path), text])));
   if (!flags.json) say(words.report(relative('.', join(flags.out, placed(paths.report)))));
   return exitCodeOf(result);
 }

@@ -9,9 +9,9 @@ import { table } from '@mqlab/core/cli/kit/table.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { wrapped } from '@mqlab/core/support/wrap.ts';
-import { checkReportPaths, writeReportFiles } from '@mqlab/reports/generated-files.ts';
+import { checkReportPaths } from '@mqlab/reports/generated-files.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { listOwnReports } from '@mqlab/reports/own-reports.ts';
+import { writeOwnReport } from '@mqlab/reports/own-reports.ts';
 import { SEED_DEFAULT } from '../kit/engine/lab-runner.ts';
 import { clusterFlags, inputFlags, setFlags } from '../kit/engine/rows.ts';
 import { valueTexts } from '../kit/parameters/values.ts';
@@ -45,8 +45,7 @@ export async function sweepLab(named: readonly string[], flags: RunFlags): Promi
     progress.clear();
     if (resultsOf(sweep).length === 0) return;
     say(flags.json ? jsonLines(sweep) : terminalText(sweep, language));
-    writeReportFiles(flags.out, sweepFiles(sweep, commandOf(sweep), language));
-    listOwnReports(flags.out);
+    writeOwnReport(flags.out, sweepFiles(sweep, commandOf(sweep), language));
     (flags.json ? note : say)(SWEEP_WORDS[language].files(relative('.', join(flags.out, paths[0]!))));
   };
   const onStop = (): void => {

@@ -5,11 +5,12 @@
  * The guide is served from a separate origin, because it runs inline scripts that must not reach the console's API.
  */
 
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeScratch, scratchDirectory } from '@mqlab/core/ports/real/scratch-directory.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { renderReports } from '@mqlab/reports/build.ts';
+import { writeReportFiles } from '@mqlab/reports/generated-files.ts';
 import { type ReportServer, serveReports } from '@mqlab/reports/serve.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 
@@ -37,7 +38,7 @@ export class Study {
     if (existsSync(page) && readUserFile(page, 'binary').includes(QUESTION)) return this.#reports;
     const directory = scratchDirectory('study');
     this.#made = directory;
-    writeFileSync(join(directory, PAGE), renderReports([], { questions: loadQuestions() }).get(PAGE)!);
+    writeReportFiles(directory, renderReports([], { questions: loadQuestions() }));
     return directory;
   }
 

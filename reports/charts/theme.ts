@@ -68,6 +68,14 @@ export function darkRules(prefix: string): string {
     .join('\n');
 }
 
+/** The same for the charts in a page, whose reader can override the system's theme. */
+export function pageDarkRules(): string {
+  return [
+    `@media (prefers-color-scheme:dark){${darkRules(':root:not([data-theme=light]) .chart')}}`,
+    darkRules(':root[data-theme=dark] .chart'),
+  ].join('\n');
+}
+
 export function toneColor(tone: Tone): string {
   switch (tone) {
     case 'good':

@@ -48,8 +48,14 @@ const en = {
   evidenceLead: (lesson: string) => `This is the evidence for [the lesson](${lesson}), from the same run.`,
   busyMachine:
     'This machine was busy, so do not rely on the times and rates of this run. The study guide keeps its recorded results.',
-  recordedLead: (lab: string, date: string) =>
-    `The numbers are from a run that was recorded on ${date}. For your own, with their evidence, run \`npx mqlab lab run ${lab}\`.`,
+  recordedLead: (lab: string, date: string, evidence: string) =>
+    `The numbers are from a run that was recorded on ${date}. [The evidence](${evidence}) has its verdicts and limits. For your own, run \`npx mqlab lab run ${lab}\`.`,
+  ownRun: (lesson: string) => `**You have run this lab too: [open your run](${lesson}).**`,
+  latestRun: 'the latest run',
+  lessons: (count: number): string => (count === 1 ? 'Lesson' : 'Lessons'),
+  recordedEvidence: (lab: string, date: string) =>
+    `The run was recorded on ${date}. The recording has every claim and limit, but only some of the scenarios, counterexamples and measurements. For all of them, run \`npx mqlab lab run ${lab}\`.`,
+  recordedColumns: ['Claim', 'Runs of all its scenarios', 'One of the scenarios', 'Result of that scenario'],
   parameters: 'Parameters',
   records: 'Records',
   ownReports: 'Your sweeps and lab files',
@@ -166,8 +172,14 @@ const zh: typeof en = {
   evidenceTitle: (title) => `${title}：证据`,
   evidenceLead: (lesson) => `这是[讲解](${lesson})的证据，来自同一次运行。时间线、运行环境和其他测量值见英文版。`,
   busyMachine: '本机负载过高，这次测得的耗时和吞吐不可信。学习指南仍使用此前记录的结果。',
-  recordedLead: (lab, date) =>
-    `文中的数字来自 ${date} 的一次运行。运行 \`npx mqlab lab run ${lab}\` 可以得到你自己的结果和证据。`,
+  recordedLead: (lab, date, evidence) =>
+    `文中的数字来自 ${date} 记录的一次运行，结论和局限见[证据](${evidence})。运行 \`npx mqlab lab run ${lab}\` 可以得到你自己的结果。`,
+  ownRun: (lesson) => `**你也跑过这个实验**：[查看你的运行结果](${lesson})。`,
+  latestRun: '最近一次运行',
+  lessons: () => '实验讲解',
+  recordedEvidence: (lab, date) =>
+    `这次运行记录于 ${date}。记录保留了全部说法和局限，但场景、反例和测量值只保留了一部分。运行 \`npx mqlab lab run ${lab}\` 可以得到完整的证据。`,
+  recordedColumns: ['说法', '所有场景的运行总数', '其中一个场景', '该场景的结果'],
   parameters: '参数',
   records: '输入数据',
   ownReports: '我的参数扫描和自写实验',

@@ -24,8 +24,10 @@ export type PageDocument = {
   readonly run?: LabRunData;
   /** Default: English. */
   readonly language?: Language;
-  /** The anchors of the other files that it links to, by file name. */
+  /** The addresses of the other files that it links to, by file name. */
   readonly anchors?: ReadonlyMap<string, string>;
+  /** Its SVG files by path, if they are not those of the page. */
+  readonly charts?: ReadonlyMap<string, string>;
 };
 
 type Heading = { readonly id: string; readonly level: number; readonly text: string };
@@ -107,7 +109,8 @@ function wordsKept(code: string): string {
     .join(' ');
 }
 
-export function renderFragment(document: PageDocument, charts: ReadonlyMap<string, string>): Fragment {
+export function renderFragment(document: PageDocument, pageCharts: ReadonlyMap<string, string>): Fragment {
+  const { charts = pageCharts } = document;
   const markdown = new MarkdownIt({ html: false, linkify: false, typographer: false, highlight: codeBlockHtml });
   const headings: Heading[] = [];
   const used = new Set<string>();

@@ -16,6 +16,7 @@ import { countWords } from '../study/count-words.ts';
 import { exercisesOf } from '../study/exercise.ts';
 import { listIn, loadQuestions } from '../study/load-questions.ts';
 import { loadPaths } from '../study/paths.ts';
+import { brokenLinks } from '../test/broken-links.ts';
 import { cutOff } from '../test/cut-off.ts';
 import { hostileRun, microRun, orderingRun } from '../test/fixture.ts';
 import { awaitHashChanges } from '../test/hash-change.ts';
@@ -27,6 +28,13 @@ import { anchor, plain } from './inline-markdown.ts';
 
 const questions = loadQuestions();
 const { written } = questions;
+const ownBacklog = {
+  ...questions.recorded.find(({ lab }) => lab === 'backlog')!,
+  isExcerpt: undefined,
+  witnesses: {},
+  files: undefined,
+  parameters: { keys: '77' },
+};
 const titles = (language: 'en' | 'zh'): string[] => written.map(({ texts }) => plain(texts[language].title));
 
 describe.skipIf(chromiumPath === undefined)('the offline page', () => {
@@ -36,7 +44,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
 
   beforeAll(async () => {
     outDir = mkdtempSync(join(tmpdir(), 'mqlab-page-'));
-    buildReports({ runs: [orderingRun, hostileRun(), microRun], outDir, questions });
+    buildReports({ runs: [orderingRun, hostileRun(), microRun, ownBacklog], outDir, questions });
     url = pathToFileURL(join(outDir, 'index.html')).href;
     browser = await launchChromium();
   });
@@ -114,6 +122,46 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     expect(top).toBeLessThan(900);
     await page.close();
   });
+
+  test('no page of the directory has a broken link, or a link to Markdown', () => {
+    expect(brokenLinks(outDir)).toEqual([]);
+  });
+
+  test.each(languages)(
+    '%s: on a phone, visible links lead from a question to a recorded lesson, to its evidence, and back',
+    async (language) => {
+      const { page, messages } = await open({ at: anchor('consume-once', language), width: 390 });
+      const lesson = `${url}#${anchor('report.dedup', language)}`;
+      await page.locator('.on .lessons a').first().click();
+      await page.waitForURL(lesson);
+      await page.locator('.on a[href*=evidence]').click();
+      await page.waitForURL(`**/dedup.evidence${language === 'en' ? '' : '.zh'}.html`);
+      expect(await page.locator('main').innerText()).toMatch(/(only some of the scenarios|只保留了一部分).*C73/s);
+      expect(await page.evaluate(cutOff)).toEqual([]);
+      expect(
+        await page
+          .locator('main details a')
+          .first()
+          .evaluate((link: { href: string }) => link.href),
+      ).toBe(lesson);
+      expect(messages).toEqual([]);
+      await page.close();
+    },
+  );
+
+  test.each(languages)(
+    '%s: after a run with --set, a question leads to the recorded lesson, which links to that run',
+    async (language) => {
+      const { page } = await open({ at: anchor('piled-up', language) });
+      const own = `a[href="#${anchor('report.backlog', language)}"]`;
+      expect(await page.locator(`.question ${own}`).count()).toBe(0);
+      await page.locator('.on .lessons a').first().click();
+      expect(await page.locator('.report.on').innerText()).not.toContain('keys=77');
+      await page.click(`.on ${own}`);
+      await expect.poll(() => page.locator('.report.on').innerText()).toContain('keys=77');
+      await page.close();
+    },
+  );
 
   test('the front page lists the study questions in the browser’s language, and a button switches between English and Chinese', async () => {
     const { page } = await open();

@@ -8,7 +8,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { darkRules } from '../charts/theme.ts';
+import { pageDarkRules } from '../charts/theme.ts';
 import { PLAYGROUND_DIRECTORY } from '../content.ts';
 import { escapeXml } from '../escape.ts';
 import { type Language, languages } from '../language/languages.ts';
@@ -85,13 +85,6 @@ type Page = {
    */
   readonly engine?: Uint8Array | undefined;
 };
-
-function darkStyle(): string {
-  return [
-    `@media (prefers-color-scheme:dark){${darkRules(':root:not([data-theme=light]) .chart')}}`,
-    darkRules(':root[data-theme=dark] .chart'),
-  ].join('\n');
-}
 
 /** A lab's controls come before the commands to try next. */
 function withControls({ html, headings }: Fragment, { run, language = 'en' }: PageDocument): string {
@@ -181,7 +174,7 @@ ${scripts}
 </script>
 <style>
 ${styleSheets}
-${darkStyle()}
+${pageDarkRules()}
 </style>
 </head>
 <body>

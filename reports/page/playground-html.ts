@@ -9,8 +9,9 @@ import { escapeXml } from '../escape.ts';
 import type { Bilingual, Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import type { LabRunData } from '../run-data.ts';
-import { reportLanguage, type Sources } from '../study/fill.ts';
+import { lessonPlace, type Sources } from '../study/fill.ts';
 import type { Summary } from '../study/load-questions.ts';
+import { lessonName } from '../study/recorded.ts';
 import { anchor, plain } from './inline-markdown.ts';
 
 /** A prepared session for the question with this id. `say` describes its state and what to try. */
@@ -137,11 +138,12 @@ export function plannerLink(question: string, language: Language): string {
 const experimentAnchor = (lab: string, language: Language): string => anchor(`experiment.${lab}`, language);
 
 /** The container of a lab's controls, which start at the run's values. Empty if the lab has none. */
-export function experimentHtml({ lab, parameters: given = {} }: LabRunData, language: Language): string {
+export function experimentHtml(run: LabRunData, language: Language): string {
+  const { lab, parameters: given = {} } = run;
   const found = loadPlayground().experiments.find((each) => each.lab === lab);
   if (found === undefined) return '';
   const setup = JSON.stringify({ lab, given, controls: found.controls, loadTitle: found.loadTitle[language] });
-  return `<section class="experiment scripted" id="${experimentAnchor(lab, language)}" lang="${language}" data-setup="${escapeXml(setup)}">
+  return `<section class="experiment scripted" id="${experimentAnchor(lessonName(run), language)}" lang="${language}" data-setup="${escapeXml(setup)}">
 <h3>${escapeXml(found.title[language])}</h3>
 <p class="note">${stringHtml('experimentLead', language)}</p>
 <div class="place"></div>
@@ -153,5 +155,5 @@ export function experimentLink({ question, language, runs }: Sources): string {
   const found = loadPlayground().experiments.find((each) => each.question === question.id);
   const run = found && runs.get(found.lab);
   if (found === undefined || run === undefined) return '';
-  return `<p class="scripted"><a class="button" href="#${experimentAnchor(run.lab, reportLanguage(run, language))}">${escapeXml(found.title[language])}</a></p>`;
+  return `<p class="scripted"><a class="button" href="#${experimentAnchor(...lessonPlace(run, language))}">${escapeXml(found.title[language])}</a></p>`;
 }

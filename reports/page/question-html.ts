@@ -6,18 +6,20 @@ import { atWidth } from '../charts/theme.ts';
 import { escapeXml, jsonAttribute } from '../escape.ts';
 import { formatNumber } from '../format.ts';
 import type { Language } from '../language/languages.ts';
+import { reportWords } from '../language/report-words.ts';
 import { type Words, wordsOf } from '../language/words.ts';
 import type { Piece } from '../placeholders.ts';
+import { relevance } from '../render-summary.ts';
 import type { LabRunData, VerdictRow } from '../run-data.ts';
 import { storyHtml } from '../story/story-html.ts';
 import { storyRunOf } from '../story/story-run.ts';
 import { claimTextIn, commonClaimsOf } from '../study/common-claims.ts';
 import { exerciseLinksOf } from '../study/exercise.ts';
-import { codeSides, fillLines, fillPart, proseOf, referencesOf, reportLanguage, type Sources } from '../study/fill.ts';
+import { codeSides, fillLines, fillPart, lessonPlace, proseOf, referencesOf, type Sources } from '../study/fill.ts';
 import { followUpTerms } from '../study/key-terms.ts';
 import { labelled, labelsOf, translatedRun } from '../study/labels.ts';
 import { labsOf, listIn, type Question } from '../study/load-questions.ts';
-import { isRecorded, recordedOn, standInOf } from '../study/recorded.ts';
+import { isRecorded, lessonRun, recordedOn, standInOf } from '../study/recorded.ts';
 import { chartWithSystems, systemsOfClaim, tableWithSystems, testedOn } from '../systems.ts';
 import { type PartName, splitAtHeadings } from '../template.ts';
 import { codeBlockHtml } from './code-html.ts';
@@ -71,6 +73,7 @@ ${headed('next', followUps(question, sources))}
 <details class="depth"><summary>${escapeXml(words.headings.depth)}</summary>${part('depth')}</details>
 ${headed('cost', part('cost'))}
 ${references === '' ? '' : `<details class="sources"><summary>${escapeXml(words.headings.sources)}</summary><div lang="en">${blocksHtml(references, language)}</div></details>`}
+${lessonsHtml(sources)}
 ${evidence(question, sources)}
 <nav class="turn" aria-label="${escapeXml(words.allQuestions)}">${link(place.before, words.previous)}${link(place.after, words.next)}</nav>
 </article>`;
@@ -189,6 +192,21 @@ function followUps(question: Question, sources: Sources): string {
     .join('\n');
 }
 
+/** The links to the lessons of the question's labs. The one that it takes the most from comes first. */
+function lessonsHtml({ question, language, runs }: Sources): string {
+  const { labeled } = wordsOf(language);
+  const links = labsOf(question)
+    .toSorted((a, b) => relevance(question, b) - relevance(question, a))
+    .flatMap((lab) => runs.get(lab) ?? [])
+    .map(
+      (run) =>
+        `<a href="#${reportAnchor(...lessonPlace(run, language))}">${escapeXml(translatedRun(lessonRun(run), language).title)}</a>`,
+    );
+  return links.length === 0
+    ? ''
+    : `<p class="lessons">${labeled(reportWords[language].lessons(links.length), links.join(' · '))}</p>`;
+}
+
 /** A collapsed list of the tested claims, with their labs, run counts and replay commands. */
 function evidence(question: Question, sources: Sources): string {
   const { language, runs } = sources;
@@ -221,7 +239,7 @@ function labEvidence(run: LabRunData, language: Language): string {
   });
   const recording = isRecorded(run) ? run : standInOf(run);
   const when = recording && recordedOn(recording, language);
-  const link = `<a href="#${reportAnchor(run.lab, reportLanguage(run, language))}">${run.lab}</a>`;
+  const link = `<a href="#${reportAnchor(...lessonPlace(run, language))}">${run.lab}</a>`;
   return `<h3>${link}${when !== undefined ? ` <small>(${escapeXml(when)})</small>` : ''}</h3>
 <dl>${items.join('\n')}</dl>`;
 }

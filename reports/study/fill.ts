@@ -18,7 +18,7 @@ import type { Figure, LabRunData } from '../run-data.ts';
 import { narrationOf, STORY_FILE, storySides } from '../story/written-story.ts';
 import { type Line, type PartName, splitAtHeadings } from '../template.ts';
 import type { Question } from './load-questions.ts';
-import { isRecorded } from './recorded.ts';
+import { isRecorded, lessonName, lessonRun } from './recorded.ts';
 
 export type Sources = {
   readonly language: Language;
@@ -116,10 +116,16 @@ export function reportLanguage(run: LabRunData, language: Language): Language {
   return run.text.en === undefined ? language : 'en';
 }
 
+/** The name and the language of the lesson that a question on the page links to. */
+export function lessonPlace(run: LabRunData, language: Language): readonly [name: string, language: Language] {
+  return [lessonName(run), reportLanguage(lessonRun(run), language)];
+}
+
 /** A link to the lab's report, or the lab's name if there is no report. */
 export function labLink(lab: string, sources: Pick<Sources, 'runs' | 'language' | 'hasRecordedReports'>): string {
   const { runs, language, hasRecordedReports } = sources;
   const run = runs.get(lab);
   if (run === undefined || (isRecorded(run) && !hasRecordedReports)) return `\`${lab}\``;
-  return `[${lab}](${reportFile(lab, reportLanguage(run, language))})`;
+  const file = hasRecordedReports ? lessonPlace(run, language) : ([lab, reportLanguage(run, language)] as const);
+  return `[${lab}](${reportFile(...file)})`;
 }

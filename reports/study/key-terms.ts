@@ -1,5 +1,6 @@
 /** The terms that the quiz and the flash cards show with an answer. */
 
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import type { Language } from '../language/languages.ts';
 import type { QuestionText } from '../template.ts';
@@ -7,12 +8,14 @@ import { listIn, type Question } from './load-questions.ts';
 
 const FOLLOW_UP_TERMS_MAX = 6;
 
+const patterns = new BoundedMap<string, RegExp>(5000);
+
 /** Whether a text contains a term. An English term must start a word, and may end in a plural. */
 function contains(text: string, term: string, lowerText: string = text.toLowerCase()): boolean {
   // Most terms do not occur, and compiling a pattern for each would be slow.
   if (!lowerText.includes(term.toLowerCase())) return false;
-  const pattern = escapeRegExp(term);
-  return new RegExp(`(?<![a-z0-9._-])${pattern}s?(?![a-z0-9_-]|\\.[a-z])`, 'i').test(text);
+  const compile = (): RegExp => new RegExp(`(?<![a-z0-9._-])${escapeRegExp(term)}s?(?![a-z0-9_-]|\\.[a-z])`, 'i');
+  return patterns.cached(term, compile).test(text);
 }
 
 /** Each follow-up needs the terms of every question, so they are parsed once. */

@@ -127,7 +127,15 @@ export function listIn(text: QuestionText, name: 'terms' | 'search'): string[] {
 }
 
 /** The labs that a question quotes: that of its story, those of its claims, and those of its placeholders. */
-export function labsOf({ story, texts: { en } }: Question): string[] {
+export function labsOf(question: Question): readonly string[] {
+  if (!labsByQuestion.has(question)) labsByQuestion.set(question, findLabs(question));
+  return labsByQuestion.get(question)!;
+}
+
+/** Every lesson and its evidence look through all questions. */
+const labsByQuestion = new WeakMap<Question, readonly string[]>();
+
+function findLabs({ story, texts: { en } }: Question): string[] {
   const claims = (en.parts.get('claims')?.lines ?? []).map(({ text }) => /^### ([a-z0-9-]+)\//.exec(text)?.[1]);
   const quoted = namesIn(en.source).map((name) => /^[a-z]+:([a-z0-9-]+)\//.exec(name)?.[1]);
   return [...new Set([story?.lab, ...claims, ...quoted])].filter((lab) => lab !== undefined);

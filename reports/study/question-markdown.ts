@@ -6,6 +6,7 @@
 import { drawDiagram, translatedDiagram } from '../charts/diagram.ts';
 import { drawChart } from '../charts/draw.ts';
 import { escapeXml, markdownText } from '../escape.ts';
+import { reportWords } from '../language/report-words.ts';
 import { type Words, wordsOf } from '../language/words.ts';
 import { chartPath } from '../markdown-blocks.ts';
 import { type Piece, pieceMarkdown } from '../placeholders.ts';
@@ -87,7 +88,8 @@ export function questionMarkdown(
   const labs = labsOf(question).map((lab) => {
     const link = labLink(lab, sources);
     const recording = standInOf(sources.runs.get(lab));
-    if (recording !== undefined) return `- ${link} (${markdownText(recordedOn(recording, language))})`;
+    if (recording !== undefined)
+      return `- \`${lab}\` (${markdownText(recordedOn(recording, language))}) · ${link.replace(lab, reportWords[language].latestRun)}`;
     return `- ${link.startsWith('[') ? link : words.runForReport(lab)}`;
   });
   const blocks = [

@@ -26,9 +26,9 @@ test.each<[string, Partial<LabRunData>]>([
   ['a claim that did not run', { verdicts: local.verdicts.filter(({ claim }) => claim !== 'C73') }],
   ['no measurements on a busy machine', { wasMachineBusy: true, figures: {}, charts: {} }],
 ])('a question keeps its text after a run with %s, and says that its results are recorded', (_, change) => {
-  const source = /(?<=\(dedup\.md\)) \(recorded on .*/;
+  const source = /^- `dedup` \(recorded on .* · \[the latest run\]/m;
   expect(pageAfter(change)).toMatch(source);
-  expect(pageAfter(change).replace(source, '').replaceAll('.recorded.svg', '.svg')).toBe(pageAfter({}));
+  expect(pageAfter(change).replace(source, '- [dedup]').replaceAll('.recorded.svg', '.svg')).toBe(pageAfter({}));
 });
 
 test('a question does not hide a violation that a busy machine found', () => {

@@ -14,7 +14,7 @@ import { type LabRunData, labRunSchema } from '../run-data.ts';
 
 export const RECORDED_DIRECTORY = 'recorded';
 
-/** A recorded run has no report. */
+/** A recorded run has no Markdown report. */
 export function isRecorded(run: LabRunData): boolean {
   return run.isExcerpt === true;
 }
@@ -37,6 +37,17 @@ type QuotedRun = LabRunData & { readonly recording?: LabRunData };
 /** The recorded run whose results stand in for those of a local run. */
 export function standInOf(run: QuotedRun | undefined): LabRunData | undefined {
   return run?.recording;
+}
+
+/** The run whose lesson a question links to on the page: the recording, if the question quotes it. */
+export function lessonRun(run: QuotedRun): QuotedRun {
+  const { recording } = run;
+  return recording === undefined ? run : { ...recording, recording };
+}
+
+/** The name of that lesson on the page. The lesson of a local run always has the lab's name. */
+export function lessonName(run: QuotedRun): string {
+  return run.recording === undefined ? run.lab : `${run.lab}-recorded`;
 }
 
 export function recordedOn({ startedAt, machine }: LabRunData, language: Language): string {
