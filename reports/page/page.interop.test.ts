@@ -33,6 +33,7 @@ const ownBacklog = {
   isExcerpt: undefined,
   witnesses: {},
   files: undefined,
+  summary: undefined,
   parameters: { keys: '77' },
 };
 const titles = (language: 'en' | 'zh'): string[] => written.map(({ texts }) => plain(texts[language].title));
