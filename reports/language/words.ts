@@ -7,7 +7,7 @@ export const anomalies = ['lost', 'duplicated', 'reordered'] as const;
 export type Anomaly = (typeof anomalies)[number];
 
 /** What a reader can predict about a story. */
-export const outcomes = [...anomalies, 'stale', 'fine'] as const;
+export const outcomes = [...anomalies, 'stale', 'blocked', 'fine'] as const;
 export type Outcome = (typeof outcomes)[number];
 
 const en = {
@@ -55,7 +55,14 @@ const en = {
   withFix: 'With the fix',
   changedRun: (approach: string) => `You changed the run. Approach: ${approach}.`,
   predict: 'Predict: how does this end?',
-  outcomes: { lost: 'Lost', duplicated: 'Duplicated', reordered: 'Out of order', stale: 'Stale', fine: 'Fine' },
+  outcomes: {
+    lost: 'Lost',
+    duplicated: 'Duplicated',
+    reordered: 'Out of order',
+    stale: 'Stale',
+    blocked: 'Others wait',
+    fine: 'Fine',
+  },
   predictRunning: 'Running the plan…',
   predictRight: '✔ Right.',
   predictWrong: '✘ Not quite.',
@@ -229,7 +236,14 @@ const zh: typeof en = {
   withFix: '正确做法',
   changedRun: (approach) => `条件已经改变。当前做法：${approach}。`,
   predict: '猜一猜：结果会怎样？',
-  outcomes: { lost: '丢失', duplicated: '重复', reordered: '乱序', stale: '留下旧值', fine: '没问题' },
+  outcomes: {
+    lost: '丢失',
+    duplicated: '重复',
+    reordered: '乱序',
+    stale: '留下旧值',
+    blocked: '拖住别人',
+    fine: '没问题',
+  },
   predictRunning: '正在运行……',
   predictRight: '✔ 答对了。',
   predictWrong: '✘ 不对。',

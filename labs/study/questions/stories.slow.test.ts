@@ -48,7 +48,9 @@ describe.each(stories)('the walkthrough of $name', ({ story, choices }) => {
       const ofFix = /\bduplicate\b/.test(story.fix.outcome.en) ? 'duplicated' : 'fine';
       const expected = side === 'fix' ? ofFix : (ANOMALY_OF[anomaly as CheckerName] ?? 'lost');
       const isStale = /\bstale\b|stays cached/.test(story[side].outcome.en);
-      expect(outcomesOf({ history, outcome }, story.lab)).toEqual([isStale ? 'stale' : expected]);
+      const isBlocked = /\bwaited for\b/.test(story[side].outcome.en);
+      const said = isStale ? 'stale' : isBlocked ? 'blocked' : expected;
+      expect(outcomesOf({ history, outcome }, story.lab)).toEqual([said]);
     },
   );
 

@@ -14,8 +14,8 @@ export const ANOMALY_OF: Readonly<Partial<Record<CheckerName, Anomaly>>> = {
   'INT-NONMONOTONIC-SEND': 'reordered',
 };
 
-/** The check function of these labs finds an old value in a cache. */
-const CACHE_LABS: readonly string[] = ['cache-sync'];
+/** What the check function of a lab finds, unless it is a loss. */
+const CHECKED: Readonly<Partial<Record<string, Outcome>>> = { 'cache-sync': 'stale', 'pub-sub': 'blocked' };
 
 /** Every outcome that occurs. An at-least-once scenario allows duplicates, but the reader is still asked about them. */
 export function outcomesOf({ history, outcome }: Pick<PlanRun, 'history' | 'outcome'>, lab: string): Outcome[] {
@@ -27,8 +27,8 @@ export function outcomesOf({ history, outcome }: Pick<PlanRun, 'history' | 'outc
   if (new Set(effects).size < effects.length) found.add('duplicated');
   const occurring = anomalies.filter((anomaly) => found.has(anomaly));
   if (occurring.length > 0) return occurring;
-  if (outcome.violations.includes('USER-CHECK') && CACHE_LABS.includes(lab)) return ['stale'];
-  // Work that never finishes or that ends wrong is lost to the customer.
-  if (outcome.violations.includes('LIVENESS') || outcome.violations.includes('USER-CHECK')) return ['lost'];
+  if (outcome.violations.includes('USER-CHECK')) return [CHECKED[lab] ?? 'lost'];
+  // Work that never finishes is lost to the customer.
+  if (outcome.violations.includes('LIVENESS')) return ['lost'];
   return outcome.status === 'valid' ? ['fine'] : [];
 }

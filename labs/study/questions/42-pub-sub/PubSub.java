@@ -28,7 +28,7 @@ class QueuedBus {
   static final long BACKOFF_NANOS = 10_000_000;
 
   // #excerpt after
-  record Subscriber(Consumer<String> handler, Semaphore room, ExecutorService worker) {}
+  record Subscriber(Consumer<String> handler, Semaphore slots, ExecutorService worker) {}
 
   final Map<String, List<Subscriber>> topics = new ConcurrentHashMap<>();
 
@@ -39,7 +39,7 @@ class QueuedBus {
 
   void publish(String topic, String event) throws InterruptedException {
     for (var subscriber : topics.getOrDefault(topic, List.of())) {
-      subscriber.room.acquire(); // Bounds the executor's queue.
+      subscriber.slots.acquire(); // Bounds the executor's queue.
       subscriber.worker.execute(() -> deliver(subscriber, event));
     }
   }
@@ -48,7 +48,7 @@ class QueuedBus {
     while (true) {
       try {
         subscriber.handler.accept(event);
-        subscriber.room.release();
+        subscriber.slots.release();
         return;
       } catch (RuntimeException failed) {
         LockSupport.parkNanos(BACKOFF_NANOS);
@@ -98,7 +98,7 @@ class PubSubCheck implements Check {
         throw new IllegalStateException(interrupted);
       }
     });
-    Check.eventually(true, bus.topics.get("orders").getFirst().room()::hasQueuedThreads);
+    Check.eventually(true, bus.topics.get("orders").getFirst().slots()::hasQueuedThreads);
     Check.eventually(EVENTS.subList(0, QueuedBus.CAPACITY), () -> audited);
     server.release(Outage.CALLS + EVENTS.size());
     publisher.join();
