@@ -25,7 +25,7 @@ import {
 import { labLink } from './study/fill.ts';
 import { type Question, questionGroups, type Summary } from './study/load-questions.ts';
 import { localRuns } from './study/local-runs.ts';
-import { pathId, pathSize } from './study/paths.ts';
+import { pathId, pathSize, taskStop } from './study/paths.ts';
 import { imagesOf, questionMarkdown } from './study/question-markdown.ts';
 import { isRecorded } from './study/recorded.ts';
 import type { Reference } from './study/reference.ts';
@@ -145,16 +145,21 @@ function shortcutsMarkdown(guide: Guide): string[] {
   return [links.join(' · '), report, ownReportsPlace(language)];
 }
 
-function pathsMarkdown({ summaries, reference, language }: Guide, briefs: readonly ExerciseBrief[]): string[] {
+function pathsMarkdown(guide: Guide, briefs: readonly ExerciseBrief[]): string[] {
+  const { summaries, reference, language, hasPage = true } = guide;
   const words = wordsOf(language);
+  const task = (lab: string): string => {
+    const { id, title } = taskStop(lab, language);
+    return hasPage ? `[${title}](index.html#${anchor(id, language)})` : words.labeled(words.taskLabel, labLink(lab, guide));
+  };
   const practice = (name: string): string[] =>
     briefs
       .filter((each) => each.name === name)
       .map(({ title }) => exerciseMarkdownLink(name, words.labeled(words.exerciseLabel, title)));
   const paths = reference.paths.map((path) => {
-    const items = path.steps.map(({ text, questions, exercises = [], hasCourse }) => {
+    const items = path.steps.map(({ text, questions, tasks = [], exercises = [], hasCourse }) => {
       const links = questions.flatMap((id) => summaries.filter(({ question }) => question.id === id).map(linkTo));
-      links.push(...exercises.flatMap(practice));
+      links.push(...tasks.map(task), ...exercises.flatMap(practice));
       if (hasCourse) links.push(courseMarkdownLink(language));
       return [`- ${text[language]}`, ...links.map((link) => `  - ${link}`)].join('\n');
     });

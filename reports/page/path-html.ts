@@ -8,7 +8,7 @@ import { wordsOf } from '../language/words.ts';
 import { COURSE } from '../study/course.ts';
 import { exerciseId, exercisesOf } from '../study/exercise.ts';
 import type { Question } from '../study/load-questions.ts';
-import { pathId, pathSize, type StudyPath } from '../study/paths.ts';
+import { pathId, pathSize, type StudyPath, taskStop } from '../study/paths.ts';
 import { anchor, lineHtml, plain, viewLink } from './inline-markdown.ts';
 
 /** Something to check off. `id` is its anchor, and `title` is Markdown. */
@@ -43,8 +43,9 @@ export function pathHtml(path: StudyPath, written: readonly Question[], language
     briefs
       .filter((each) => each.name === name)
       .map(({ title }) => ({ id: exerciseId(name), title: words.labeled(words.exerciseLabel, title) }));
-  const stopsByStep = path.steps.map(({ questions, exercises = [], hasCourse }) => [
+  const stopsByStep = path.steps.map(({ questions, tasks = [], exercises = [], hasCourse }) => [
     ...questions.flatMap(toQuestion),
+    ...tasks.map((lab) => taskStop(lab, language)),
     ...exercises.flatMap(toExercise),
     ...(hasCourse ? [{ id: COURSE, title: words.course }] : []),
   ]);

@@ -5,22 +5,23 @@ import { QUESTIONS_DIRECTORY, tableRows } from '../content.ts';
 import type { Bilingual, Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import { COURSE } from './course.ts';
+import { lessonOf } from './lesson-file.ts';
 
-/** `text` is Markdown, `questions` are question ids, and `exercises` are exercise names. */
+/** `text` is Markdown, `questions` are question ids, `exercises` are exercise names, and `tasks` are labs. */
 type PathStep = {
   readonly text: Bilingual;
   readonly questions: readonly string[];
   readonly exercises?: readonly string[];
+  readonly tasks?: readonly string[];
   readonly hasCourse?: boolean;
 };
 export type StudyPath = { readonly title: Bilingual; readonly steps: readonly PathStep[] };
 
 const FILE = 'text.paths.md';
-const EXERCISE = 'exercise:';
 
 /**
  * Each path is a heading `## English / 中文` and a table of steps. The last column lists question ids,
- * `exercise:NAME` and `course`, or is `-`.
+ * `practice:LAB`, `exercise:NAME` and `course`, or is `-`.
  */
 export function loadPaths(directory: string = QUESTIONS_DIRECTORY): StudyPath[] {
   const [, ...sections] = readFileSync(join(directory, FILE), 'utf8').split(/^## /m);
@@ -29,10 +30,12 @@ export function loadPaths(directory: string = QUESTIONS_DIRECTORY): StudyPath[] 
     if (zh === undefined) throw new Error(`${FILE}: expected a heading "## English / 中文"`);
     const steps = tableRows(section, FILE, 3).map(([en, zh, ids]) => {
       const links = ids === '-' ? [] : ids!.split(/,\s*/);
+      const after = (prefix: string): string[] => links.flatMap((id) => (id.startsWith(prefix) ? id.slice(prefix.length) : []));
       return {
         text: { en: en!, zh: zh! },
-        questions: links.filter((id) => !id.startsWith(EXERCISE) && id !== COURSE),
-        exercises: links.filter((id) => id.startsWith(EXERCISE)).map((id) => id.slice(EXERCISE.length)),
+        questions: links.filter((id) => !id.includes(':') && id !== COURSE),
+        exercises: after('exercise:'),
+        tasks: after('practice:'),
         hasCourse: links.includes(COURSE),
       };
     });
@@ -45,11 +48,17 @@ export function pathId({ title }: StudyPath): string {
   return `path-${title.en.toLowerCase().replace(/\W+/g, '-')}`;
 }
 
-/** How many questions and how many exercises a path has, in words. */
+/** The anchor and the title of a lab's practice task. */
+export function taskStop(lab: string, language: Language): { readonly id: string; readonly title: string } {
+  const words = wordsOf(language);
+  return { id: `practice.${lab}`, title: words.labeled(words.taskLabel, lessonOf(lab)![language].title) };
+}
+
+/** How many questions and how many exercises a path has, in words. A practice task counts as an exercise. */
 export function pathSize({ steps }: StudyPath, language: Language): string[] {
   const words = wordsOf(language);
   return [
     words.questionCount(steps.flatMap(({ questions }) => questions).length),
-    words.exerciseCount(steps.flatMap(({ exercises = [] }) => exercises).length),
+    words.exerciseCount(steps.flatMap(({ tasks = [], exercises = [] }) => [...tasks, ...exercises]).length),
   ];
 }
