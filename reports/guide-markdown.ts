@@ -150,7 +150,9 @@ function pathsMarkdown(guide: Guide, briefs: readonly ExerciseBrief[]): string[]
   const words = wordsOf(language);
   const task = (lab: string): string => {
     const { id, title } = taskStop(lab, language);
-    return hasPage ? `[${title}](index.html#${anchor(id, language)})` : words.labeled(words.taskLabel, labLink(lab, guide));
+    return hasPage
+      ? `[${title}](index.html#${anchor(id, language)})`
+      : words.labeled(words.taskLabel, labLink(lab, guide));
   };
   const practice = (name: string): string[] =>
     briefs

@@ -30,7 +30,8 @@ export function loadPaths(directory: string = QUESTIONS_DIRECTORY): StudyPath[] 
     if (zh === undefined) throw new Error(`${FILE}: expected a heading "## English / 中文"`);
     const steps = tableRows(section, FILE, 3).map(([en, zh, ids]) => {
       const links = ids === '-' ? [] : ids!.split(/,\s*/);
-      const after = (prefix: string): string[] => links.flatMap((id) => (id.startsWith(prefix) ? id.slice(prefix.length) : []));
+      const after = (prefix: string): string[] =>
+        links.flatMap((id) => (id.startsWith(prefix) ? id.slice(prefix.length) : []));
       return {
         text: { en: en!, zh: zh! },
         questions: links.filter((id) => !id.includes(':') && id !== COURSE),

@@ -31,9 +31,10 @@ export function gradingSetup(task: Program, attempt: Program): Setup {
   );
   const exam = applications.fix!;
   const own = setupOf(attempt, values as never, undefined, (_, instance) => {
-    // The learner's versions of the exam's fields need not even be valid.
-    const unused = { records: [{}], faults: [], faultsAt: undefined, checks: ['no-loss'], expect: 'pass' } as const;
-    return withFields({ ...withFix(attempt, instance), expect: undefined }, unused);
+    // The learner's versions of these need not even be valid.
+    const unused = Object.fromEntries([...EXAM_FIELDS, 'expect'].map((name) => [name, undefined]));
+    const definition = withFix(attempt, instance);
+    return withFields({ ...definition, ...unused, records: [{}], checks: definition.checks }, { expect: 'pass' });
   });
   const learner = own.applications.fix!;
   const refuse = (problem: string): never => {

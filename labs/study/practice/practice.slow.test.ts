@@ -38,7 +38,9 @@ function doing(start: string, body: string): string {
     return [[program, input === undefined ? 'async () => {}' : run.replace('ROLE', input)] as const];
   });
   const list = (isUsual: boolean): string =>
-    fields.flatMap(([name, code]) => (/^(producer|consumer)$/.test(name) === isUsual ? `'${name}': ${code},` : [])).join('');
+    fields
+      .flatMap(([name, code]) => (/^(producer|consumer)$/.test(name) === isUsual ? `'${name}': ${code},` : []))
+      .join('');
   return edited(start, 'defineLab({', `$& variants: { fix: { ${list(true)} programs: { ${list(false)} } } },`);
 }
 
@@ -95,13 +97,12 @@ test('every study path has a practice task, and names only those that exist', ()
 });
 
 describe('the grade', () => {
-  test.each(['delivery', 'replication', 'flash-sale'].flatMap((lab) => [RETURNS, POLLS, SLEEPS].map((body) => [lab, body])))(
-    'of %s fails the program { %s }',
-    async (lab, body) => {
-      const task = sourceOf(lab);
-      expect(await grade(task, doing(practiceOf(task).start, body))).toMatch(/^fail/);
-    },
-  );
+  test.each(
+    ['delivery', 'replication', 'flash-sale'].flatMap((lab) => [RETURNS, POLLS, SLEEPS].map((body) => [lab, body])),
+  )('of %s fails the program { %s }', async (lab, body) => {
+    const task = sourceOf(lab);
+    expect(await grade(task, doing(practiceOf(task).start, body))).toMatch(/^fail/);
+  });
 
   test.each([
     ['delivery', '({ fault }) => [fault]', '[]'],
@@ -152,7 +153,9 @@ export default defineLab({
     const task = sourceOf('eos');
     const { start } = practiceOf(task);
     expect(() => setupIn(directory, task, edited(start, 'fix:', 'bug:'))).toThrow('grades the variant "fix"');
-    expect(() => setupIn(directory, task, edited(start, 'payments: {', 'other: {'))).toThrow('needs the topic payments');
+    expect(() => setupIn(directory, task, edited(start, 'payments: {', 'other: {'))).toThrow(
+      'needs the topic payments',
+    );
   });
 });
 
