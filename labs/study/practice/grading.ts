@@ -42,6 +42,10 @@ export function gradingSetup(task: Program, attempt: Program): Setup {
   };
   for (const { name, output } of exam.topics)
     if (output && !learner.topics.some((topic) => topic.name === name)) refuse(`the task needs the topic ${name}`);
+  const topics = learner.topics.map((topic) => markedLike(exam, topic));
+  // Without a producer, mqlab writes to the first topic, and so would do the learner's work.
+  if (!learner.hasProducer && (topics[0]!.output || topics[0]!.deadLetters))
+    refuse(`the task needs a program that writes to ${topics[0]!.name}`);
   for (const { source } of exam.records)
     if (source !== undefined && !learner.roles.some(({ program, hasSource }) => hasSource && program === source))
       refuse(`the task needs a program ${source} that has a source`);
@@ -54,7 +58,7 @@ export function gradingSetup(task: Program, attempt: Program): Setup {
     faultsAt: exam.faultsAt && learner.roles.map(({ program }) => program).filter((name) => !isSpared(name)),
     // The last stands for `problemOfWork`.
     checks: [...exam.checks, 'no-stall', () => true],
-    topics: learner.topics.map((topic) => markedLike(exam, topic)),
+    topics,
     fixes: undefined,
     targets: ['sim'],
     clients: ['mqlab'],

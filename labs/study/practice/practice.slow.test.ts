@@ -149,6 +149,12 @@ export default defineLab({
     expect(await grade(WITH_DEAD_LETTERS, moved)).toBe('fail EFFECT-LOSS');
   });
 
+  test("rejects a file in which mqlab's own producer would write the output", () => {
+    const task = sourceOf('replication');
+    const attempt = edited(practiceOf(task).start, 'async producer(', 'async consumer(');
+    expect(() => setupIn(directory, task, attempt)).toThrow('needs a program that writes to orders');
+  });
+
   test('says what a file lacks', () => {
     const task = sourceOf('eos');
     const { start } = practiceOf(task);
