@@ -137,14 +137,14 @@ function studyHtml(page: Page, language: Language): string {
 
 function studyTools(language: Language, words: Words): string {
   const other = languages.find((each) => each !== language)!;
-  return `<div class="find scripted"><input type="search" autocomplete="off" placeholder="${escapeXml(words.search)}  /" aria-label="${escapeXml(words.search)}" data-nothing="${escapeXml(words.nothingFound)}"><ul class="found" hidden></ul></div>
+  return `<div class="find scripted"><input type="search" autocomplete="off" placeholder="${escapeXml(words.search)}  /" aria-label="${escapeXml(words.search)}" data-nothing="${escapeXml(words.nothingFound)}" data-lesson="${escapeXml(words.foundLesson)}"><ul class="found" hidden></ul></div>
 <button type="button" class="scripted" data-go="quiz">${escapeXml(words.quiz)}</button>
 <a class="button" href="#${anchor('questions', other)}" hreflang="${other}" lang="${other}" data-language="${other}">${escapeXml(words.otherLanguage)}</a>`;
 }
 
 function headerHtml(language: Language, home: string): string {
   const words = wordsOf(language);
-  return `<div class="bar" lang="${language}">
+  return `<div class="bar" lang="${language}" data-damaged="${escapeXml(words.damagedLink)}">
 <a class="skip" href="#main">${escapeXml(words.skip)}</a>
 <a class="brand" href="#${home}">mqlab</a>
 ${home === 'claims' ? '' : studyTools(language, words)}

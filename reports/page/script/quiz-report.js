@@ -33,7 +33,7 @@ const quizReport = (() => {
       .map((topic) => {
         const own = answers.filter(({ card }) => card.topic === topic);
         const weak = own.filter(({ mark }) => mark < 2);
-        return { topic, weak, count: words.review.replace('#', `${weak.length} / ${own.length}`) };
+        return { topic: own[0].card, weak, count: words.review.replace('#', `${weak.length} / ${own.length}`) };
       })
       .filter(({ weak }) => weak.length > 0)
       .sort((a, b) => b.weak.length - a.weak.length);
@@ -57,7 +57,10 @@ const quizReport = (() => {
   /** Fills the quiz's `.result`. */
   function show(quiz, answers) {
     const result = quiz.querySelector('.result');
-    const topics = weakTopics(answers, quiz.dataset);
+    const topics = weakTopics(
+      answers.map(({ card, mark }) => ({ card: quizCards.inLanguage(card, quiz.lang), mark })),
+      quiz.dataset,
+    );
     result.hidden = answers.length === 0;
     result.querySelector('.weak').hidden = topics.length === 0;
     result.querySelector('.none').hidden = topics.length > 0;

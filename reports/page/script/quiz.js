@@ -1,10 +1,20 @@
 // The quiz, as a mock interview on the chosen topics. The reader grades spoken answers, and the page grades predictions.
 // A missed card returns later in the round, which ends with the weak topics. `#quiz=ID,ID` chooses topics.
+// The sections of both languages show the same round, which lasts until the reader starts another.
 (() => {
   /** The number of other topics that pass before a card returns, by grade. */
   const TOPICS_BEFORE_RETURN = [1, 3];
   const PHONE_WIDTH_MAX = 640;
   const copy = (node) => node.cloneNode(true);
+  let queue = [];
+  let score = { right: 0, asked: 0 };
+  /** The grade of the graded card that is shown. */
+  let earned;
+  /** The first attempt at each card of this round. */
+  let answers = [];
+  /** The topics of this round, and the section that shows it. */
+  let topics;
+  let current;
 
   function termBox(term) {
     const label = document.createElement('label');
@@ -27,17 +37,18 @@
       if (target === presets && presets.value === '') picker.querySelector('details').open = true;
       else choose(target === presets ? presets.value : chosen().join());
       // The address would override this choice after a reload.
-      history.replaceState(null, '', location.hash.split('=')[0]);
+      history.replaceState(history.state, '', `#${picker.closest('.view').id}`);
       onChange();
     });
     return {
       chosen,
-      /** Applies the address or the stored choice, and returns whether that changed the selection. */
+      /** Applies the address or the stored choice. */
       restore() {
-        const before = chosen().join();
-        choose(decodeURIComponent(location.hash).split('=')[1] ?? storage.get('topics') ?? chosen().join());
+        const { state } = linkOf();
+        const isKnown = (id) => boxes.some(({ value }) => value === id);
+        if (state && !state.split(',').every(isKnown)) picker.closest('.view').dispatchEvent(new Event('damaged'));
+        choose(state || (storage.get('topics') ?? ''));
         if (chosen().length === 0) choose(presets.options[0].value);
-        return chosen().join() !== before;
       },
     };
   }
@@ -51,12 +62,7 @@
     );
     const choices = [...quiz.querySelectorAll('.actions .choices')];
     const words = quiz.dataset;
-    let queue = [];
-    let score = { right: 0, asked: 0 };
-    /** The grade of the graded card that is shown. */
-    let earned;
-    /** The first attempt at each card of this round. */
-    let answers = [];
+    const firstCard = () => queue[0] && quizCards.inLanguage(queue[0], quiz.lang);
 
     const picker = topicPicker(part('.picker'), () => start());
     /** The position in the queue at which a later topic starts. */
@@ -80,9 +86,11 @@
       return [lead ? [copy(lead), asked] : [asked], []];
     };
     const turn = () => {
-      const card = queue[0];
+      const card = firstCard();
+      current = quiz;
+      earned = undefined;
       const kind = { main: words.main, 'follow-up': words.followUp }[card?.kind] ?? words.prediction;
-      const heading = card && (card.kind === 'main' ? kind : kind + card.topic.title);
+      const heading = card && (card.kind === 'main' ? kind : kind + card.title);
       const [front, back] = sidesOf(card ?? {});
       context.textContent = card?.isRetry ? `${words.retry} · ${heading}` : (heading ?? '');
       title.textContent = card ? (card.front ?? words[card.kind]) : picker.chosen().length ? words.done : words.empty;
@@ -90,7 +98,7 @@
       answer.replaceChildren(...back);
       part('.boxes').replaceChildren(...(card?.terms ?? []).map(termBox));
       countTerms();
-      if (card) read.setAttribute('href', `#${card.topic.address}`);
+      if (card) read.setAttribute('href', `#${card.address}`);
       for (const each of [answer, terms, grades, more, proceed]) each.hidden = true;
       for (const each of [skip, read]) each.hidden = !card;
       for (const each of choices) {
@@ -111,6 +119,7 @@
       scrollToCard();
     };
     function start() {
+      topics = picker.chosen().join();
       queue = quizCards.newRound(quiz.lang, picker.chosen());
       score = { right: 0, asked: 0 };
       answers = [];
@@ -118,7 +127,7 @@
     }
     const reveal = () => {
       answer.hidden = false;
-      terms.hidden = queue[0].terms.length === 0;
+      terms.hidden = firstCard().terms.length === 0;
       grades.hidden = false;
       more.hidden = queue[0].isRetry || queue[0].topic.spare.length === 0;
       show.hidden = true;
@@ -137,10 +146,11 @@
     };
     const predict = async (button) => {
       const card = queue[0];
+      const isShown = () => queue[0] === card && current === quiz && button.disabled;
       const story = scene.querySelector('.story');
-      const expected = story ? prediction.outcomesOf(story, quiz.lang) : [card.claim.dataset.verdict];
-      const isRight = await prediction.grade(button, expected, () => queue[0] === card);
-      if (queue[0] !== card) return;
+      const expected = story ? prediction.outcomesOf(story, quiz.lang) : [firstCard().claim.dataset.verdict];
+      const isRight = await prediction.grade(button, expected, isShown);
+      if (!isShown()) return;
       earned = isRight === undefined ? undefined : isRight ? 2 : 0;
       if (isRight !== undefined) score = { right: score.right + Number(isRight), asked: score.asked + 1 };
       if (story) prediction.conceal(story, false);
@@ -176,7 +186,11 @@
     };
 
     quiz.addEventListener('shown', () => {
-      if (picker.restore() || queue.length === 0) start();
+      picker.restore();
+      if (picker.chosen().join() !== topics) start();
+      // A prediction that was graded in the other language still counts.
+      else if (current !== quiz && earned !== undefined) grade(earned);
+      else if (current !== quiz) turn();
     });
     terms.addEventListener('change', countTerms);
     quiz.addEventListener('click', (event) => {

@@ -28,19 +28,65 @@ const idOf = (address) => address.replace(/^zh\./, '');
 const translated = (id, lang) => (document.getElementById(anchorOf(id, lang)) ? anchorOf(id, lang) : id);
 
 function setLanguage(next) {
+  const titleIn = (lang) => document.getElementById(anchorOf('questions', lang))?.querySelector('h1').textContent;
+  if (document.title === titleIn(language())) document.title = titleIn(next);
   root.dataset.language = next;
   root.lang = next;
   storage.set('language', next);
   for (const link of document.querySelectorAll('[data-home]')) link.hash = anchorOf('questions');
 }
 
+/** The section that the URL selects, and the `state` after `=`, which that section interprets. */
+function linkOf() {
+  const split = (text) => {
+    const [address, state = ''] = text.split(/=(.*)/s);
+    return { address, state };
+  };
+  try {
+    return split(decodeURIComponent(location.hash.slice(1)));
+  } catch {
+    return { ...split(location.hash.slice(1)), isMalformed: true };
+  }
+}
+
+// A section dispatches `damaged` if it cannot read its state.
+const damagedNote = Object.assign(document.createElement('p'), { className: 'bad damaged', role: 'alert' });
+function showDamaged(view) {
+  damagedNote.textContent = (
+    document.querySelector(`.bar[lang=${language()}]`) ?? document.querySelector('.bar')
+  ).dataset.damaged;
+  view.prepend(damagedNote);
+}
+for (const view of views) view.addEventListener('damaged', () => showDamaged(view));
+
+// The browser would restore the scroll position before the section is shown. So each history entry gets an id, and its
+// position is kept here. A script that calls `history.replaceState` passes `history.state` on.
+history.scrollRestoration = 'manual';
+let positions = {};
+let shown;
+try {
+  positions = JSON.parse(sessionStorage.getItem('mqlab-scroll')) ?? {};
+  addEventListener('pagehide', () => sessionStorage.setItem('mqlab-scroll', JSON.stringify(positions)));
+} catch {
+  // Without storage, the positions last until the page is reloaded.
+}
+function keepPosition() {
+  if (history.state?.entry === shown.entry) positions[shown.entry] = scrollY;
+}
+addEventListener('scroll', keepPosition, { passive: true });
+addEventListener('click', keepPosition, { capture: true });
+
 function show(isMove) {
-  // The section itself interprets the part after `=`.
-  const [address] = decodeURIComponent(location.hash.slice(1)).split('=');
-  const target = document.getElementById(address);
+  const { address, isMalformed } = linkOf();
+  // The search gives ids to the parts of a section only when it is used.
+  const target = document.getElementById(address) ?? document.getElementById(address.split('--')[0]);
   const first = document.getElementById(anchorOf('questions')) ?? views[0];
   const view = target?.closest('.view') ?? first;
   if (!view) return;
+  // The browser does not scroll to a hidden section, so this is still the position in the previous one.
+  if (shown && shown.view !== view && address !== '') positions[shown.entry] = scrollY;
+  shown = { view, entry: history.state?.entry ?? Math.random().toString(36).slice(2) };
+  history.replaceState({ ...history.state, entry: shown.entry }, '');
   const part = idOf(view.dataset.anchor ?? view.id);
   // A report without a translation is shown to readers of both languages.
   const isShared = translated(part, 'zh') === part;
@@ -55,8 +101,11 @@ function show(isMove) {
   if (isShared)
     for (const link of view.querySelectorAll('a[href^="#"][href*="report."]'))
       link.hash = translated(idOf(link.hash.slice(1)), language());
+  if (isMalformed || (address !== '' && !target)) showDamaged(view);
+  else damagedNote.remove();
   view.dispatchEvent(new CustomEvent('shown'));
-  if (target && target !== view && address !== view.dataset.anchor) target.scrollIntoView();
+  if (shown.entry in positions) scrollTo(0, positions[shown.entry]);
+  else if (target && target !== view && address !== view.dataset.anchor) target.scrollIntoView();
   else scrollTo(0, 0);
   if (isMove) view.querySelector('h1[tabindex]')?.focus({ preventScroll: true });
 }

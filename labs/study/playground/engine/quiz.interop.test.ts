@@ -94,8 +94,9 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', () => {
       const press = (name) => quiz.querySelector(name + ':not([hidden])')?.click();
       const answers = [];
       while (quiz.querySelector('[data-do=again]').hidden) {
-        // A topic ends with its graded card. Skipping it also removes the retries.
-        if (quiz.querySelector('[data-do=show]').hidden) press('[data-do=skip]');
+        // A topic ends with its graded card or its first retry. Skipping it also removes the other retries.
+        const isRetry = quiz.querySelector('.context').textContent.startsWith(quiz.dataset.retry);
+        if (isRetry || quiz.querySelector('[data-do=show]').hidden) press('[data-do=skip]');
         else {
           for (const name of ['show', 'more']) press('[data-do=' + name + ']');
           answers.push(quiz.querySelector('.say').textContent);
@@ -135,9 +136,9 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', () => {
         const result = { cards: 0, reads: [], others: [await follow(quiz.querySelector('.crumb a'))] };
         while (shown('[data-do=again]').length === 0) {
           result.cards++;
-          // A topic ends with its graded card.
+          if (shown('.context')[0].textContent === quiz.dataset.main) result.reads.push(await follow(shown('.read')[0]));
+          // A topic with a story or a tested claim ends with its graded card.
           if (shown('[data-do=show]').length === 0) {
-            result.reads.push(await follow(shown('.read')[0]));
             shown('[data-do=skip]')[0].click();
             continue;
           }
@@ -150,7 +151,8 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', () => {
         return result;
       })()`);
     const followUps = await page.locator(`article[lang=${language}] .ask`).count();
-    expect(cards).toBe(written.length * 2 + followUps);
+    const graded = await page.locator(`.question[lang=${language}]:has(.predict, .saying:not(.open))`).count();
+    expect(cards).toBe(written.length + followUps + graded);
     expect(reads.map(([, opened]) => opened)).toEqual(written.map(({ id }) => titleOf(id, language)));
     const [home, ...inAnswers] = others;
     expect(home![1]).toBe(await page.locator(`[id="${prefix}questions"] h1`).textContent());
@@ -231,6 +233,44 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', () => {
     await choose(untried!);
     await press('[data-do=next]');
   }
+
+  test('a result stays after going back and in the other language, and the next round starts with its missed cards', async () => {
+    await open('quiz=why-queue,consume-once,kraft');
+    const answer = async (grade: number): Promise<string | null> => {
+      const asked = await heading();
+      for (const key of ['[data-do=show]', `[data-grade="${grade}"]`]) await press(key);
+      return asked;
+    };
+    const switchTo = async (language: string): Promise<void> => {
+      await page.click(`.button[data-language=${language}]`);
+      await page.waitForSelector(`.quiz.on[lang=${language}]`);
+    };
+    await press('[data-do=skip]');
+    await answer(2);
+    const almost = await answer(1);
+    await press('[data-do=skip]');
+    // The round continues in the other language.
+    await switchTo('zh');
+    expect(await answer(0)).toBe(titleOf('kraft', 'zh'));
+    await press('[data-do=finish]');
+    const weakTopics = (): Promise<string[]> => inQuiz('.result li a').allTextContents();
+    const titles = (language: 'en' | 'zh'): string[] => ['consume-once', 'kraft'].map((id) => titleOf(id, language));
+    await inQuiz('.result li a').first().click();
+    await page.waitForSelector('.question.on');
+    await page.goBack();
+    await page.waitForSelector('.quiz.on');
+    expect(await weakTopics()).toEqual(titles('zh'));
+    await switchTo('en');
+    expect(await weakTopics()).toEqual(titles('en'));
+    expect(await savedReport()).toContain(`## ${titleOf('kraft')}`);
+
+    await press('[data-do=again]');
+    expect([await answer(2), await answer(2)]).toEqual([titleOf('kraft'), almost]);
+    // Earlier releases stored 0 for a missed card.
+    await page.evaluate(`localStorage.setItem('mqlab-quiz', '{"why-queue":1,"kraft":0}')`);
+    await page.reload();
+    expect(await heading()).toBe(titleOf('kraft'));
+  });
 
   test('each preset and study path link selects its quiz topics, and the selection survives a reload', async () => {
     await open('questions');
