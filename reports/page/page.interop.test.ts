@@ -22,7 +22,7 @@ import { hostileRun, microRun, orderingRun } from '../test/fixture.ts';
 import { awaitHashChanges } from '../test/hash-change.ts';
 import { withoutShadowSearch } from '../test/light-dom.ts';
 import { lowContrast } from '../test/low-contrast.ts';
-import { searches, unknownSearches } from '../test/searches.ts';
+import { lessonSearches, searches, unknownSearches } from '../test/searches.ts';
 import { chromiumPath, launchChromium } from './chromium.ts';
 import { anchor, plain } from './inline-markdown.ts';
 
@@ -242,6 +242,8 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
       }`);
     for (const [id, queries] of Object.entries(searches))
       for (const query of queries) expect.soft((await found(query)).slice(0, 3), query).toContain(id);
+    for (const [query, lab] of Object.entries(lessonSearches))
+      expect.soft(await found(query), query).toContain(`report.${lab}`);
     for (const query of [...unknownSearches, ' ']) expect.soft(await found(query), query).toEqual([]);
     for (const language of languages) {
       await page.goto(`${url}#${anchor('questions', language)}`);
@@ -339,6 +341,21 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
       await page.close();
     },
   );
+
+  test('going back or forward, and a reload, restore the scroll position, and a link opens at the top', async () => {
+    const { page } = await open({ at: 'consume-once' });
+    const move = (script: string) =>
+      page.evaluate(`new Promise((resolve) => { onhashchange = () => resolve(scrollY); ${script}; })`);
+    expect(await move(`scrollTo(0, 700); location.hash = 'report.dedup'`)).toBe(0);
+    expect(await move(`scrollTo(0, 300); location.hash = 'consume-once'`)).toBe(0);
+    expect(await move('history.back()')).toBe(300);
+    expect(await move('history.back()')).toBe(700);
+    expect(await move('history.forward()')).toBe(300);
+    await page.reload();
+    expect(await page.evaluate('scrollY')).toBe(300);
+    expect(await move('history.back()')).toBe(700);
+    await page.close();
+  });
 
   test('a link in a study path opens its question', async () => {
     const { page } = await open();

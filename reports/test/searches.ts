@@ -6,10 +6,19 @@ export const searches: Readonly<Record<string, readonly string[]>> = {
   'exercise-double-charge': ['double-charge', '幂等 练习', 'idempotency exercise'],
   course: ['course', 'build your own', '课程', '手写消息队列'],
   'piled-up': ['消息堆积', '消息积压怎么办', 'consumer lag', 'backlog'],
-  'consume-once': ['重复消费', '幂等性', '防重', 'duplicates', 'idempotency'],
+  'consume-once': [
+    '重复消费',
+    '幂等性',
+    '防重',
+    'duplicates',
+    'idempotency',
+    '消费两次',
+    '消费了两遍',
+    'processed twice',
+  ],
   rebalance: ['再均衡', '重平衡', 'rebalancing', 'max.poll.interval.ms', 'reb', 'RocketMQ rebalance'],
-  lost: ['消息丢失', '如何保证消息不丢失', '丢数据', 'how to avoid losing messages'],
-  order: ['顺序消费', 'ordering'],
+  lost: ['消息丢失', '如何保证消息不丢失', '消息丢了', '丢数据', 'how to avoid losing messages'],
+  order: ['顺序消费', '消息乱了', 'ordering'],
   'why-quick': ['kafka为什么快', '零拷贝', '日志压缩', 'zero copy', 'why is kafka fast'],
   'why-queue': ['削峰填谷'],
   'which-queue': ['Kafka和RocketMQ的区别', 'Pulsar'],
@@ -45,6 +54,14 @@ export const searches: Readonly<Record<string, readonly string[]>> = {
   paths: ['study path', '学习路线'],
   'how-many-machines': ['capacity planning', '容量规划'],
   quiz: ['模拟面试', 'quiz'],
+};
+
+/** A word from a lesson's text, and the lesson's lab. */
+export const lessonSearches: Readonly<Record<string, string>> = {
+  暂存表: 'poison',
+  unblocks: 'poison',
+  unfinished: 'alternatives',
+  dedup: 'dedup',
 };
 
 /** Subjects that the guide does not cover. It has a part of most, such as "filter" or 队列. */

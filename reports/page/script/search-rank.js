@@ -1,8 +1,9 @@
 // Ranks texts for a query in English, Chinese or both.
 //
-// A query is split into terms: synonyms of the glossary, English words without their endings, and overlapping pairs of
-// Chinese characters, which need no dictionary. A rare term counts more than a common one. An entry needs only most of
-// the query, so that a whole question can be typed. One word is not enough: "bloom filter" must not find every filter.
+// A query is split into terms: synonyms of the glossary, English words without their endings, and pairs of Chinese
+// characters. A pair that spans two words only adds to the score, so 消费两次 finds a text that has 消费 and 两次 apart.
+// A rare term counts more than a common one. An entry needs only most of the query, so that a whole question can be
+// typed. One word is not enough: "bloom filter" must not find every filter.
 const fold = (text) =>
   text
     .toLowerCase()
@@ -33,6 +34,7 @@ function ranker(entries, synonyms) {
     return /^[a-z]/.test(word) ? `(?<![a-z])${escaped}${word.length < 4 ? 's?(?![a-z])' : ''}` : escaped;
   };
   const stemOf = (word) => word.replace(/(?<=^[a-z]{4,})(?:ing|ed|es|e|s|y)$/, '');
+  const segmenter = new Intl.Segmenter('zh', { granularity: 'word' });
   const groups = synonyms
     .map((words) => words.map(fold))
     .flatMap((words) => words.map((word) => ({ word, source: words.map(patternOf).join('|') })))
@@ -57,15 +59,21 @@ function ranker(entries, synonyms) {
         // The last word may be incomplete.
         const isLast = query.endsWith(word) && !entries.some(({ fields }) => weigh(fields, patternOf(word)) > 0);
         addWord(isLast && word.length < 4 ? `(?<![a-z])${word}` : patternOf(stemOf(word)));
-      } else if (word.length > 1) {
+      } else {
+        const starts = new Set();
+        for (const { segment, index } of segmenter.segment(word)) {
+          starts.add(index);
+          if (segment.length === 1)
+            terms.push({ source: segment, places: [size + index], isOptional: query.length > 1 });
+        }
         for (let at = 0; at < word.length - 1; at++)
           terms.push({
             source: word.slice(at, at + 2),
             places: [size + at, size + at + 1],
-            isOptional: word.length > 2,
+            isBonus: starts.has(at + 1),
           });
         size += word.length;
-      } else terms.push({ source: word, places: [size++], isOptional: query.length > 1 });
+      }
     }
     return { terms, size };
   }
@@ -79,18 +87,18 @@ function ranker(entries, synonyms) {
   return (text) => {
     const query = fold(text).trim();
     const { terms: all, size } = termsOf(query);
-    const terms = all.flatMap(({ source, places, isOptional }) => {
+    const terms = all.flatMap(({ source, places, isOptional, isBonus }) => {
       const weights = entries.map(({ fields }) => weigh(fields, source));
       const count = weights.filter((weight) => weight > 0).length;
-      // A pair that spans two words may occur nowhere.
-      return count === 0 && isOptional ? [] : { weights, places, rarity: Math.log(1 + entries.length / (count + 1)) };
+      const rarity = Math.log(1 + entries.length / (count + 1));
+      return count === 0 && isOptional ? [] : { weights, places, rarity, share: isBonus ? 0 : rarity };
     });
-    const total = terms.reduce((sum, { rarity }) => sum + rarity, 0);
+    const total = terms.reduce((sum, { share }) => sum + share, 0);
     const scored = entries.flatMap((entry, at) => {
       const found = terms.filter(({ weights }) => weights[at] > 0);
       const covered = new Set(found.flatMap(({ places }) => places)).size;
       if (covered <= size / 2 && covered < PLACES_MIN) return [];
-      const coverage = found.reduce((sum, { rarity }) => sum + rarity, 0) / total;
+      const coverage = found.reduce((sum, { share }) => sum + share, 0) / total;
       const weight = found.reduce((sum, { weights, rarity }) => sum + weights[at] * rarity, 0) / total;
       return { entry, coverage, score: coverage * (weight + weigh(entry.fields, patternOf(query)) / 4) };
     });

@@ -1,7 +1,10 @@
-// Searches the whole text of the questions, the exercises, the course and the glossary. A query in either language
-// matches, and results are shown in the reader's language. `search-rank.js` orders them.
+// Searches the whole text of the questions, the exercises, the course, the lessons and the glossary. A query in either
+// language matches, and results are shown in the reader's language. `search-rank.js` orders them. The index is built on
+// the first query.
 (() => {
   const RESULTS_MAX = 12;
+  /** Lessons rank below the answers, so this many of the results are kept for them. */
+  const LESSONS_KEPT = 3;
   let rank;
 
   /** The text of a node. It keeps the words of adjacent elements apart, except for the tokens of highlighted code. */
@@ -68,9 +71,21 @@
         [1, textOf(course)],
       ]);
     }
+    const lessons = [...document.querySelectorAll('.report h2:is([id^="report."], [id^="zh.report."])')];
+    const blocks = lessons.map(({ parentElement }) => [...parentElement.children].map(textOf));
+    const copies = Map.groupBy(blocks.flat(), (text) => text);
+    for (const [at, title] of lessons.entries()) {
+      const { lesson } = document.querySelector(`.bar[lang=${title.closest('.view').lang}] input`).dataset;
+      // What several lessons say in the same words is not about their subject.
+      const own = blocks[at].filter((text) => copies.get(text).length < 3);
+      add(title, lesson + title.textContent, [
+        [3, `${title.textContent} ${title.id.split('.').at(-1)}`],
+        [1, own.join(' ')],
+      ]);
+    }
     for (const list of document.querySelectorAll('.terms')) {
       [...list.children].forEach((term, at) => {
-        term.id ||= anchorOf(`term-${at}`, list.closest('.view').lang);
+        term.id ||= anchorOf(`terms--${at}`, list.closest('.view').lang);
         add(term, headingOf(term), [
           [5, headingOf(term)],
           [1.5, textOf(term)],
@@ -94,10 +109,12 @@
     rank ??= ranker(collect(), synonyms());
     // A name as the command line takes it, such as `rabbitmq-consumer`, means that exercise.
     const isNamed = ({ result }) => query.includes('-') && result === `exercise-${query.trim()}`;
-    return rank(query)
+    const found = rank(query)
       .sort((a, b) => isNamed(b) - isNamed(a))
-      .filter(({ result }, at, all) => all.findIndex((each) => each.result === result) === at)
-      .slice(0, RESULTS_MAX);
+      .filter(({ result }, at, all) => all.findIndex((each) => each.result === result) === at);
+    const lessons = found.filter(({ result }) => result.startsWith('report.')).slice(0, LESSONS_KEPT);
+    const others = found.filter((entry) => !lessons.includes(entry)).slice(0, RESULTS_MAX - lessons.length);
+    return found.filter((entry) => lessons.includes(entry) || others.includes(entry));
   }
 
   for (const box of document.querySelectorAll('.find')) {
