@@ -33,7 +33,12 @@ export function Chip({ record, harmed, isPending }: { record: KeyValue; harmed: 
   const { key, value } = record;
   const harms = Object.hasOwn(harmed, value) ? harmed[value]! : [];
   const classes = ['chip', key !== null && tintOf(key), isPending && 'early', harms.length > 0 && 'harmed'];
-  const title = [value, key, isPending && words.aboveHighWatermark, ...harms.map((harm) => words.harms[harm])];
+  const title = [
+    words.recordValue(value),
+    key,
+    isPending && words.aboveHighWatermark,
+    ...harms.map((harm) => words.harms[harm]),
+  ];
   return (
     <i class={classes.filter(Boolean).join(' ')} title={title.filter(Boolean).join(' · ')} data-value={value}>
       {shortValue(value)}

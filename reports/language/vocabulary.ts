@@ -40,6 +40,8 @@ const en = {
   },
   log: (partition: number, records: string) => `Log of partition ${partition}: ${records || 'empty'}`,
   aboveHighWatermark: 'above the high watermark, so not yet visible to consumers',
+  /** The value of a record, such as `order 17`. */
+  recordValue: (value: string) => value,
   anomalies: { lost: 'lost', duplicated: 'duplicated', reordered: 'reordered' },
   harms: {
     lost: 'acknowledged but not in the log',
@@ -75,6 +77,7 @@ const zh: Vocabulary = {
   processStates: { up: '', starting: '启动中', paused: '已暂停', cut: '已断网', down: '已宕机', off: '已断电' },
   log: (partition, records) => `分区 ${partition} 的日志：${records || '空'}`,
   aboveHighWatermark: '在高水位之上，消费者还读不到',
+  recordValue: (value) => value.replace(/^order (?=\d+$)/, '订单 '),
   anomalies: { lost: '丢失', duplicated: '重复', reordered: '乱序' },
   harms: {
     lost: '已确认，但日志里没有',

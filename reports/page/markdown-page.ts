@@ -8,6 +8,7 @@ import MarkdownIt from 'markdown-it';
 import { chartWidths } from '../charts/theme.ts';
 import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
+import { wordsOf } from '../language/words.ts';
 import { toneSigns, verdictSigns } from '../markdown-blocks.ts';
 import type { LabRunData } from '../run-data.ts';
 import { codeBlockHtml } from './code-html.ts';
@@ -142,7 +143,7 @@ export function renderFragment(document: PageDocument, pageCharts: ReadonlyMap<s
     });
   });
   markdown.renderer.rules.table_open = () =>
-    '<div class="scroll" tabindex="0" role="region" aria-label="table"><table>\n';
+    `<div class="scroll" tabindex="0" role="region" aria-label="${wordsOf(document.language ?? 'en').table}"><table>\n`;
   markdown.renderer.rules.table_close = () => '</table></div>\n';
   markdown.renderer.rules.image = (tokens, index) => {
     const token = tokens[index];

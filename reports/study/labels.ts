@@ -50,6 +50,8 @@ const sharedUnits = new Set([
 /** Translations of labels that many charts share. */
 const common: Labels = new Map([
   ['records/s', '条/秒'],
+  ['third-party clients', '第三方客户端'],
+  ['library of each system', '各系统自己的客户端库'],
   ['the lab has no conclusion for this claim with these parameters', '在这组参数下，实验对这个说法没有结论'],
   ['the bug, with your values', '有缺陷的版本（使用你的参数）'],
   ['the fix, with your values', '修复后的版本（使用你的参数）'],
@@ -162,6 +164,7 @@ export function translatedRun(run: LabRunData, language: Language): LabRunData {
     claims: run.claims.map((claim) => ({ ...claim, text: claim[language] ?? claim.text })),
     verdicts: run.verdicts.map((row) => ({
       ...row,
+      client: common.get(row.client) ?? row.client,
       scope: translate(row.scope),
       scenario: row.scenario === undefined ? undefined : translate(row.scenario),
     })),

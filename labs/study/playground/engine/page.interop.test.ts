@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
+import { englishText } from '@mqlab/reports/test/english-text.ts';
 import { microRun } from '@mqlab/reports/test/fixture.ts';
 import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
@@ -102,6 +103,7 @@ describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the stud
         `npx mqlab lab run ${lab} --set ${name}=${value} --set hot-key=30% --set records=400`,
       );
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+      expect(await page.evaluate(englishText('.on .experiment'))).toEqual([]);
       await page.goBack();
       await expect.poll(() => page.workers(), { timeout: 30_000 }).toEqual([]);
       expect(problems).toEqual([]);
@@ -115,6 +117,7 @@ describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the stud
     await story.getByRole('button', { name: '换个条件再跑' }).click();
     await story.getByLabel('ID 和业务放在同一个事务里').check();
     await story.locator('figcaption').getByText('订单 17 只扣款一次。').waitFor();
+    expect(await page.evaluate(englishText('.on .story'))).toEqual([]);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     expect(problems).toEqual([]);
     await page.close();

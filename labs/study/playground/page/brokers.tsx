@@ -115,7 +115,7 @@ export function Brokers(props: Props) {
               <span data-alert={flag(leader === null)}>{leader === null ? words.noLeader : `leader ${leader}`}</span>
               <span>epoch {leaderEpoch}</span>
               <span data-alert={flag(isr.length < replicas.length)}>ISR [{isr.join(', ')}]</span>
-              <span>min ISR {settings.minInSync}</span>
+              <span>{`${words.minIsr} ${settings.minInSync}`}</span>
             </li>
           );
         })}

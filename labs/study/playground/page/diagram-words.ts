@@ -8,6 +8,7 @@ const partitionList = (partitions: readonly number[]): string => partitions.map(
 const en = {
   roles: { leader: 'leader', follower: 'follower', stale: 'stale leader' },
   inIsr: 'in ISR',
+  minIsr: 'min ISR',
   noLeader: 'no leader',
   isr: 'in-sync replicas',
   logEndOffset: 'log end offset',
@@ -40,6 +41,7 @@ const en = {
 const zh: typeof en = {
   roles: { leader: 'leader', follower: 'follower', stale: '旧 leader' },
   inIsr: '在 ISR 中',
+  minIsr: '最小 ISR',
   noLeader: '没有 leader',
   isr: '同步副本集合',
   logEndOffset: '日志末端位移',

@@ -1,5 +1,7 @@
 /** The strings of the capacity planner's form. */
 import type { Violation } from '@mqlab/bench/capacity/providers/limits.ts';
+import type { Provider } from '@mqlab/bench/capacity/providers/providers.ts';
+import { formatQuantity } from '@mqlab/reports/format.ts';
 
 const en = {
   fields: {
@@ -55,17 +57,21 @@ const en = {
   largeBatches: (plan: string) => ` With batches of 128 KiB and linger.ms=25, you need ${plan}.`,
   largeVolume: (percent: number) =>
     `The volume is at ${percent} % of the provider's largest size, so it can hardly grow.`,
-  prices: (source: string) => `Prices: ${source}.`,
+  prices: ({ source }: Provider) => `Prices: ${source}.`,
   separator: '. ',
   notZone: 'This plan is not sized for the loss of a zone. ',
   noTls: 'TLS is not included.',
   withTls: 'TLS is included.',
-  tls: { default: "Provider's default", on: 'On', off: 'Off' },
+  /** The labels of the choices that are not shown as their flags take them. */
+  choices: {
+    tls: { default: "Provider's default", on: 'On', off: 'Off' },
+    optimize: { off: 'As given here', on: 'Find the cheapest' },
+  } as Record<string, Record<string, string>>,
+  duration: (seconds: number) => formatQuantity(seconds, 's'),
   invalid: (field: string, example: string) => `${field}: expected a value such as ${example}.`,
   tooLarge: 'No number of brokers can carry this load.',
   notSold: "No cluster within the provider's limits carries this load.",
   violation: ({ message }: Violation) => message.en,
-  optimize: { off: 'As given here', on: 'Find the cheapest' },
   alternatives: ['Cost per month', 'Alternative', 'Rebuild', 'Trade-off'],
   changes: {
     instance: 'Another instance type',
@@ -93,6 +99,8 @@ const ZH_LIMITS: Readonly<Record<Violation['limit'], string>> = {
   'disk-throughput': '磁盘吞吐超过了该厂商的上限。',
   'broker-quota': 'broker 数超过了该厂商的默认配额，需要先申请提升配额。',
 };
+
+const ZH_UNITS: Readonly<Record<string, string>> = { s: '秒', min: '分钟', h: '小时' };
 
 const zh: PlannerWords = {
   fields: {
@@ -144,17 +152,22 @@ const zh: PlannerWords = {
   extrapolates: (factor) => `该方案所需的核数是实测环境的 ${factor} 倍，下单前请先用 mqlab capacity --load-test 压测。`,
   largeBatches: (plan) => `如果 batch.size 为 128 KiB、linger.ms 为 25，则只需 ${plan}。`,
   largeVolume: (percent) => `磁盘容量已达该厂商上限的 ${percent}%，几乎无法再扩容。`,
-  prices: (source) => `价格来源：${source}。`,
+  prices: ({ sourceZh }) => `价格来源：${sourceZh}。`,
   separator: '。',
   notZone: '该方案没有为整个可用区故障预留容量。',
   noTls: '方案未计入 TLS 开销。',
   withTls: '方案已计入 TLS 开销。',
-  tls: { default: '厂商默认', on: '开启', off: '关闭' },
+  choices: {
+    tls: { default: '厂商默认', on: '开启', off: '关闭' },
+    optimize: { off: '手动指定', on: '自动选择最便宜的' },
+    compression: { none: '不压缩' },
+    tolerate: { zone: '一个可用区' },
+  },
+  duration: (seconds) => formatQuantity(seconds, 's').replace(/[a-z]+$/, (unit) => ZH_UNITS[unit] ?? unit),
   invalid: (field, example) => `${field}：取值无效，示例：${example}。`,
   tooLarge: '负载过大，增加 broker 也无法承载。',
   notSold: '在该厂商的限制内，没有集群能承载这个负载。',
   violation: ({ limit }) => ZH_LIMITS[limit],
-  optimize: { off: '手动指定', on: '自动选择最便宜的' },
   alternatives: ['月度成本', '备选方案', '重建耗时', '取舍'],
   changes: {
     instance: '换一种实例规格',

@@ -22,7 +22,7 @@ import { withVolume } from '@mqlab/bench/capacity/providers/volume.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { numberWithin, parseSize } from '@mqlab/core/support/units.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
-import { formatNumber, formatQuantity } from '@mqlab/reports/format.ts';
+import { formatNumber } from '@mqlab/reports/format.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { type JSX, render } from 'preact';
 import { adviceTexts, dollars } from './planner-advice.ts';
@@ -139,7 +139,7 @@ function answerOf(values: Values, words: PlannerWords): Answer | string {
 }
 
 function timeOf(recovery: Recovery | null, words: PlannerWords): string {
-  return recovery === null ? '–' : recovery.seconds === null ? words.never : formatQuantity(recovery.seconds, 's');
+  return recovery === null ? '–' : recovery.seconds === null ? words.never : words.duration(recovery.seconds);
 }
 
 function Table({ head, rows }: { head: readonly string[]; rows: readonly (readonly string[])[] }): JSX.Element {
@@ -224,7 +224,7 @@ function Result({ values, words }: { values: Values; words: PlannerWords }): JSX
           {question.tls ? words.withTls : words.noTls}
         </p>
       )}
-      <p>{words.prices(PROVIDERS.get(values.provider)!.source)}</p>
+      <p>{words.prices(PROVIDERS.get(values.provider)!)}</p>
       <p>{words.limits}</p>
       <p>
         <code>{commandOf(values)}</code>
@@ -239,20 +239,21 @@ function withKnownInstance(values: Values): Values {
   return instances.has(values.instance) ? values : { ...values, instance: defaultInstance };
 }
 
-function valuesInUrl(): Values {
+/** Reports a damaged link if the URL has an unknown field or choice. The result names any other invalid value. */
+function valuesInUrl(section: HTMLElement): Values {
   const given = new URLSearchParams(location.hash.split('=').slice(1).join('='));
-  const valueOfField = (field: Field): string => {
-    // A link that names a machine means that machine.
-    const namesMachine = field === 'optimize' && (given.has('instance') || given.has('disk-size'));
-    const value = given.get(field) ?? (namesMachine ? 'off' : null);
-    return value === null || choicesOf(field, given.get('provider') ?? '')?.includes(value) === false
-      ? DEFAULTS[field]
-      : value;
-  };
-  return withKnownInstance(Object.fromEntries(FIELDS.map((field) => [field, valueOfField(field)])) as Values);
+  // A link that names a machine means that machine.
+  const values = { ...DEFAULTS, ...(given.has('instance') || given.has('disk-size') ? { optimize: 'off' } : {}) };
+  for (const [name, value] of given) {
+    const field = FIELDS.find((each) => each === name);
+    if (field === undefined || choicesOf(field, given.get('provider') ?? '')?.includes(value) === false)
+      section.dispatchEvent(new Event('damaged'));
+    else values[field] = value;
+  }
+  return withKnownInstance(values);
 }
 
-export function showPlanner(section: HTMLElement, values: Values = valuesInUrl()): void {
+export function showPlanner(section: HTMLElement, values: Values = valuesInUrl(section)): void {
   const words = PLANNER_WORDS[section.lang as Language];
   const onInput = ({ currentTarget }: Event): void => {
     const { name, value } = currentTarget as HTMLInputElement;
@@ -262,7 +263,11 @@ export function showPlanner(section: HTMLElement, values: Values = valuesInUrl()
       next[field],
     ]);
     showPlanner(section, next);
-    history.replaceState(null, '', `#${section.id}${changed.length === 0 ? '' : `=${new URLSearchParams(changed)}`}`);
+    history.replaceState(
+      history.state,
+      '',
+      `#${section.id}${changed.length === 0 ? '' : `=${new URLSearchParams(changed)}`}`,
+    );
   };
   const control = (field: Field): JSX.Element => {
     const props = {
@@ -274,13 +279,7 @@ export function showPlanner(section: HTMLElement, values: Values = valuesInUrl()
     };
     const options = choicesOf(field, values.provider)?.map((choice) => (
       <option key={choice} value={choice}>
-        {field === 'provider'
-          ? PROVIDERS.get(choice)!.title
-          : field === 'optimize'
-            ? words.optimize[choice as 'on' | 'off']
-            : field === 'tls'
-              ? words.tls[choice as keyof PlannerWords['tls']]
-              : choice}
+        {field === 'provider' ? PROVIDERS.get(choice)!.title : (words.choices[field]?.[choice] ?? choice)}
       </option>
     ));
     return options === undefined ? <input {...props} autocomplete="off" /> : <select {...props}>{options}</select>;
