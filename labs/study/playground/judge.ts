@@ -68,6 +68,7 @@ export function judge(history: History, { logs, committed, inHand }: Held): Judg
     else if (phase === 'fail') outcomes.refused++;
   }
   const harmed = new Map<string, Harm[]>();
+  const inLog = new Set(logs.flatMap((records) => records?.map(({ value }) => value) ?? []));
   const findings = [
     ...applyChecks(LOG_CHECKS, unread, ORDERS_MAX),
     ...applyChecks(APPLICATION_CHECKS, whole, ORDERS_MAX),
@@ -76,6 +77,9 @@ export function judge(history: History, { logs, committed, inHand }: Held): Judg
     .filter(({ name, certain, legal, values }) => {
       const harm = HARMS[name];
       if (harm === undefined || !certain || legal) return false;
+      // Later orders reuse the offset of a lost one. That is neither a skip by the consumer nor a reordering.
+      if ((harm === 'unpaid' || name === 'NONMONOTONIC-SEND') && !values.every((value) => inLog.has(value)))
+        return false;
       if (harm === 'unpaid' && inHand.has(values[0]!)) return false;
       // Order is guaranteed only per key.
       return harm !== 'overtaken' || keyOf.get(values[0]!) === keyOf.get(values[1]!);

@@ -8,7 +8,7 @@ import { dollars } from '@mqlab/bench/capacity/output/text.ts';
 import { buildReports } from '@mqlab/reports/build.ts';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
-import { orderingRun } from '@mqlab/reports/test/fixture.ts';
+import { englishText } from '@mqlab/reports/test/english-text.ts';
 import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
 import { lowContrast } from '@mqlab/reports/test/low-contrast.ts';
 import type { Browser, Page } from 'playwright-core';
@@ -27,7 +27,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'mqlab-playground-'));
     const engine = await enginePack((problem) => expect.fail(problem));
-    buildReports({ runs: [orderingRun], outDir: directory, questions: loadQuestions(), engine });
+    buildReports({ runs: [], outDir: directory, questions: loadQuestions(), engine });
     browser = await launchChromium();
   });
 
@@ -127,7 +127,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
     await until(page, /Broker 3 becomes the leader of partition 0/);
     await page.click('.on .producer .main');
     await until(page, /order 3 is rejected: NOT_ENOUGH_REPLICAS/);
-    expect(await count(page, 'lost')).toBe('0');
+    expect([await count(page, 'lost'), await count(page, 'rejected')]).toEqual(['0', '1']);
 
     await page.click(broker(3, 'kill'));
     await page.click(broker(1, 'start'));
@@ -147,6 +147,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
     const friend = await open(`#zh.play=${token}`, { viewport: { width: 390, height: 800 }, colorScheme: 'dark' });
     await friend.page.waitForSelector('.on .broker');
     expect(await friend.page.locator('.on .verdict').innerText()).toBe('✕ 订单 2：已确认，但日志里没有');
+    expect(await friend.page.evaluate(englishText('.view.on'))).toEqual([]);
     expect(await friend.page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
     expect([...messages, ...friend.messages]).toEqual([]);
   });
@@ -168,6 +169,85 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
     await page.locator('.on .verdict').getByText('Order 1: processed twice').waitFor();
     expect(await page.locator('.on .solved').count()).toBe(0);
     expect(messages).toEqual([]);
+  });
+
+  test('somebody else’s solution solves no challenge, whatever follows it, and the reader’s own does across a reload', async () => {
+    const way = 'play1.0:send::3.205:kill:c1.100:start:c1';
+    const { page, messages } = await open(`#play=${way}`);
+    const expectNoCredit = async (): Promise<void> => {
+      await page.locator('.on .result').getByText('does not count').waitFor();
+      expect(await page.locator('.solved, .done').count()).toBe(0);
+    };
+    const urlHas = (text: string) => page.waitForFunction(`location.hash.includes('${text}')`);
+    // The link stops before the second payment.
+    await until(page, /Consumer 1 pays order 1/);
+    await page.click('.on .producer .main');
+    await urlHas('send::1');
+    await expectNoCredit();
+    await page.reload();
+    await expectNoCredit();
+    await page.evaluate(`location.hash = 'play=play1.acks=0'`);
+    await page.locator('.on .result p').waitFor({ state: 'detached' });
+    await page.goBack();
+    await expectNoCredit();
+
+    await page.click('.on [data-goal=paid-twice] [data-play=demo]');
+    await page.getByRole('button', { name: 'Real time' }).click();
+    await expectNoCredit();
+    await page.click('.on .producer .main');
+    await urlHas('send::1');
+    await expectNoCredit();
+
+    await page.click('.on [data-goal=paid-twice] [data-play=start]');
+    await until(page, /Consumer 1 pays order 1/);
+    await page.evaluate(`for (const key of 'pp') document.dispatchEvent(new KeyboardEvent('keydown', { key }))`);
+    await page.click('.on .consumer .faults > button');
+    await page.waitForFunction(`location.hash.endsWith('kill:c1')`);
+    await page.reload();
+    await page.click('.on .consumer .faults > button');
+    await page.getByRole('button', { name: 'Real time' }).click();
+    await page.waitForSelector('.on .solved[data-goal=paid-twice]');
+    expect(messages).toEqual([]);
+  });
+
+  test('a damaged link gives a message in the reader’s language, above a section that works', async () => {
+    const { page, messages } = await open('#zh.play=play1.0:send::1.400:ki');
+    await page.waitForSelector('.on .broker');
+    expect(await page.innerText('.on .damaged')).toContain('链接已损坏');
+    const go = (link: string) =>
+      page.evaluate(`new Promise((resolve) => { onhashchange = () => resolve(); location.hash = '${link}'; })`);
+    for (const [damaged, view] of [
+      ['play=lay1.0:send::1', 'play'],
+      ['play=play1.0:send:%E5:1', 'play'],
+      ['planner=ingress=1GB%2', 'planner'],
+      ['planner=ingress=1GB%2Fs&provi', 'planner'],
+      ['planner=provider=gc', 'planner'],
+      ['quiz=lost,kra', 'quiz'],
+      ['%E0%A4%A', 'questions'],
+      ['consume-on', 'questions'],
+    ]) {
+      await go('terms--3');
+      expect(await page.locator('.damaged').count()).toBe(0);
+      await go(damaged!);
+      expect(await page.innerText(`#${view}.on .damaged`), damaged).toContain('This link is damaged');
+    }
+    // A chat program may encode a link again.
+    await go(`play=${encodeURIComponent('play1.0:send:zo_c3_ab:2.600')}`);
+    await expect.poll(() => count(page, 'paid'), { timeout: 60_000 }).toBe('2');
+    expect(await page.locator('.damaged').count()).toBe(0);
+    expect(messages).toEqual([]);
+  });
+
+  test('the Chinese pages have no English label or sentence', async () => {
+    const { page } = await open('#zh.planner');
+    await page.waitForSelector('.on .fields');
+    expect(await page.evaluate(englishText(':is(.view, .bar)[lang=zh]'))).toEqual([]);
+    expect(await page.title()).toBe(await page.textContent('[id="zh.questions"] h1'));
+    // The scan itself finds a label, a tooltip and a sentence.
+    await page.evaluate(
+      `document.querySelector('.on .place').innerHTML = '<b title="Close">Next</b><p>结果：this was not translated</p>'`,
+    );
+    expect(await page.evaluate(englishText('.view.on'))).toHaveLength(3);
   });
 
   test('a scenario opened from a question responds to the keyboard, undoes a duplicate on stepping back, and escapes HTML in keys', async () => {

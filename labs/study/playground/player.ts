@@ -5,6 +5,7 @@
  * steps can be undone.
  */
 
+import { isFairStart } from './goals.ts';
 import { type Command, type Plan, PlanError } from './plan.ts';
 import { Session } from './session.ts';
 import type { PlaySnapshot } from './snapshot.ts';
@@ -14,8 +15,9 @@ import { parsePlan } from './token.ts';
 export type PlayRequest =
   /**
    * Opens a session at the end of `token`. If `from` is a prefix of it, the session stops there with the rest pending.
+   * `isOwn` says that the reader has issued its commands.
    */
-  | { readonly kind: 'open'; readonly token: string; readonly from?: string | null }
+  | { readonly kind: 'open'; readonly token: string; readonly from?: string | null; readonly isOwn?: boolean }
   | { readonly kind: 'do'; readonly command: Command }
   | { readonly kind: 'step' }
   /** Like `step` for at most `msMax`, but it includes the events that are concurrent with the first one. */
@@ -28,6 +30,8 @@ export type PlayRequest =
 export type PlayResponse = {
   readonly snapshot: PlaySnapshot | null;
   readonly canGoBack: boolean;
+  /** Whether a goal of this session is the reader's own work. It is not after a link or a demo has injected a fault. */
+  readonly isOwn?: boolean;
   /** The time at which the opened token ends. */
   readonly endMs?: number;
   /** Why the request was rejected. The session is unchanged in that case. */
@@ -45,6 +49,7 @@ export class Player {
   /** The plan before each step, newest last. */
   #moments: Plan[] = [];
   #endMs = 0;
+  #isOwn = false;
   #lastKind: PlayRequest['kind'] | null = null;
 
   async answer(request: PlayRequest): Promise<PlayResponse> {
@@ -64,14 +69,15 @@ export class Player {
 
   #response(): PlayResponse {
     const snapshot = this.#session === null ? null : takeSnapshot(this.#session);
-    return { snapshot, canGoBack: this.#moments.length > 0, endMs: this.#endMs };
+    return { snapshot, canGoBack: this.#moments.length > 0, isOwn: this.#isOwn, endMs: this.#endMs };
   }
 
   async #act(request: PlayRequest): Promise<void> {
     if (request.kind === 'open') {
-      const { token, from } = request;
+      const { token, from, isOwn = false } = request;
       const plan = parsePlan(token);
       await this.#go(plan, parsePlan(from ?? token).untilMs);
+      this.#isOwn = isOwn || isFairStart(this.#session!);
       this.#endMs = plan.untilMs;
       this.#moments = [];
       return;

@@ -4,9 +4,10 @@ import { afterEach, expect, test } from 'vitest';
 import { historyHash } from '../../kit/history/history-text.ts';
 import { GOAL_NAMES } from './goals.ts';
 import { type Command, PLAN_DEFAULT, type Plan, PlanError } from './plan.ts';
-import { type PlayRequest, type PlayResponse, start } from './player.ts';
+import { Player, type PlayRequest, type PlayResponse, start } from './player.ts';
 import { replaySession } from './replay.ts';
 import { Session } from './session.ts';
+import type { Counts } from './snapshot.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 import { parsePlan, planToken } from './token.ts';
 
@@ -60,6 +61,9 @@ test.each<readonly [token: string, why: string]>([
   ['play1.-5:kill:1', 'delay "-5": expected an integer from 0'],
   ['play1.1000000.1000000', 'the session is longer than 1800000 ms'],
   ['play1.0:send:a%:1', 'the key "a%" is not correctly escaped'],
+  ['play1.0:send:a_e5:1', 'the key "a_e5" is not correctly escaped'],
+  ['play1.0:kill:1:400', 'the command "kill" has too many arguments'],
+  ['play1.acks=1=0', 'acks=1=0; allowed: all, 1, 0'],
   [`play1${'.0:kill:1'.repeat(401)}`, 'more than 400 commands'],
 ])('parsePlan() rejects an invalid playground token with an error that names the cause (%$)', (token, why) => {
   expect(() => parsePlan(token)).toThrow(PlanError);
@@ -134,6 +138,59 @@ test('every playground challenge starts unsolved, and its stored solution reache
     expect(takeSnapshot(await replay(token)).reached, `${goal} at its start`).not.toContain(goal);
     expect(takeSnapshot(await replay(way)).reached, goal).toContain(goal);
   }
+});
+
+const POWER_CUT = '0:power-off:1.0:power-off:2.0:power-off:3';
+test.each<readonly [what: string, token: string, goals: string[], counts: Partial<Counts>]>([
+  [
+    'an order that the broker lost was not skipped by the consumer',
+    'play1.acks=1.0:send::1.400:cut:1.0:send::1.2967:join:1.1929:send::1.286',
+    ['lost-acks-1'],
+    { lost: 1 },
+  ],
+  [
+    'an order that takes the offset of a lost one is not out of order',
+    'play1.acks=1.0:send:amy:1.400:cut:1.0:send:amy:3.2967:join:1.1929:send:amy:1.400',
+    ['lost-acks-1'],
+    { lost: 3, overtaken: 0 },
+  ],
+  [
+    'a write that was appended before the ISR shrank is not rejected',
+    'play1.0:send::1.400:kill:2.150:kill:3.100:send::1.3099',
+    [],
+    { refused: 0 },
+  ],
+  [
+    'a duplicate from the producer is not a second payment of one record',
+    'play1.idempotence=off.0:lose-answer:producer.0:send::1.1000',
+    ['stored-twice'],
+    { doubled: 1 },
+  ],
+  [
+    'a loss is unclean although the setting was turned off afterward',
+    'play1.unclean=on.0:send::1.400:kill:1.1500:send::1.300:kill:2.0:kill:3.100:start:1.2500:set:unclean:off.500',
+    ['lost-acks-all'],
+    { lost: 1 },
+  ],
+  ['a cluster that is still down has not survived', `play1.0:send::10.1500.${POWER_CUT}.100`, [], { paid: 10 }],
+  [
+    'faults before the first order put no order at risk',
+    `play1.${POWER_CUT}.100:start:1.0:start:2.0:start:3.3000:send::10.3000`,
+    [],
+    { paid: 10 },
+  ],
+])('a challenge needs the cause that it names: %s', async (_, token, reached, counts) => {
+  expect(takeSnapshot(await replay(token))).toMatchObject({ reached, counts });
+});
+
+test('a session is the reader’s own if it starts like a challenge, but not if a link has prepared a fault or a lag', async () => {
+  const player = new Player();
+  const isOwn = async (token: string, from?: string) => (await player.answer({ kind: 'open', token, from })).isOwn;
+  for (const { token, way } of challenges)
+    expect([await isOwn(token), await isOwn(way, token)], way).toEqual([true, false]);
+  for (const token of ['play1.acks=1.0:cut:1', 'play1.0:send::20.0:send::20.0:send::20'])
+    expect(await isOwn(token), token).toBe(false);
+  await player.close();
 });
 
 test('idempotence fixes a lost response, and a unique order number prevents a second payment', async () => {

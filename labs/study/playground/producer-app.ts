@@ -27,11 +27,12 @@ export class ProducerApp {
   readonly #recorder: Recorder;
   readonly #settings: () => PlaySettings;
   readonly #waiting = new Map<string, InFlight>();
-  /** The settings that each order was sent with. */
-  readonly sentWith = new Map<string, PlaySettings>();
+  /** The `acks` that each order was sent with. */
+  readonly acksOf = new Map<string, PlaySettings['acks']>();
   readonly acknowledged: KeyValue[] = [];
   #app: AppProcess | null = null;
   #producer: Producer<string, string> | null = null;
+  #acks: PlaySettings['acks'] = 'all';
   #orders = 0;
   #stream: Timer | null = null;
 
@@ -70,6 +71,7 @@ export class ProducerApp {
     this.#app?.spawn((ports) => {
       const { acks, idempotence } = this.#settings();
       const old = this.#producer;
+      this.#acks = acks;
       this.#producer = new Producer<string, string>(ports, {
         'bootstrap.servers': this.#app!.bootstrap,
         acks,
@@ -113,7 +115,7 @@ export class ProducerApp {
     const value = `order ${number}`;
     const data = { type: 'send', topic: TOPIC, key, value } as const;
     const call = this.#recorder.invoke(PRODUCER, data);
-    this.sentWith.set(value, this.#settings());
+    this.acksOf.set(value, this.#acks);
     this.#waiting.set(value, { value, key, since: this.#target.clock.monotonic() });
     producer.send({ topic: TOPIC, key, value }).then(
       ({ partition, offset }) => {

@@ -55,7 +55,7 @@ export function parsePlan(token: string): Plan {
   const commands: PlannedCommand[] = [];
   let atMs = 0;
   for (const part of parts) {
-    const [name = '', value] = part.split('=');
+    const [name = '', value] = part.split(/=(.*)/);
     if (value === undefined) {
       const [wait = '', ...words] = part.split(':');
       atMs += wholeOf(wait, 'delay', 0, TIME_MS_MAX);
@@ -100,6 +100,7 @@ function commandOf([name = '', ...given]: readonly string[]): Command {
     }
   })();
   checkCommand(command);
+  if (given.length >= wordsOf(command).length) throw new PlanError(`the command "${name}" has too many arguments`);
   return command;
 }
 
@@ -111,11 +112,15 @@ function wholeOf(text: string, name: string, min: number, max: number): number {
 
 function escaped(text: string): string {
   return text.replace(/[^A-Za-z0-9-]+/g, (other) =>
-    [...Buffer.from(other)].map((byte) => `_${byte.toString(16).padStart(2, '0')}`).join(''),
+    [...new TextEncoder().encode(other)].map((byte) => `_${byte.toString(16).padStart(2, '0')}`).join(''),
   );
 }
 
 function unescaped(text: string): string {
-  if (!/^(?:[A-Za-z0-9-]|_[0-9a-f]{2})*$/.test(text)) throw new PlanError(`the key "${text}" is not correctly escaped`);
-  return text.replace(/(?:_[0-9a-f]{2})+/g, (bytes) => Buffer.from(bytes.replaceAll('_', ''), 'hex').toString());
+  try {
+    if (/^[\w-]*$/.test(text)) return decodeURIComponent(text.replaceAll('_', '%'));
+  } catch {
+    // The bytes are incomplete.
+  }
+  throw new PlanError(`the key "${text}" is not correctly escaped`);
 }

@@ -5,7 +5,8 @@
   for (const section of sections)
     section.addEventListener('shown', async () => {
       playground ??= engine.view().then(({ openPlayground }) => openPlayground({ sections, engine, storage }));
-      (await playground).show(section);
+      const opened = await playground;
+      if (section.classList.contains('on')) opened.show(section, linkOf().state);
     });
   addEventListener('hashchange', async () => {
     if (!sections.some((section) => section.classList.contains('on'))) (await playground)?.controller.suspend();

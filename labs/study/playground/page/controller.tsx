@@ -11,8 +11,7 @@ import { Playback } from './playback.ts';
 
 type Host = {
   readonly post: (request: PlayRequest) => void;
-  /** `script` says whether the tour or a challenge's solution issues the commands. */
-  readonly onSnapshot: (snapshot: PlaySnapshot, script: 'tour' | 'demo' | null) => void;
+  readonly onSnapshot: (snapshot: PlaySnapshot, session: { readonly isOwn: boolean; readonly isTour: boolean }) => void;
   readonly copyLink: (token: string) => Promise<void>;
 };
 
@@ -20,8 +19,7 @@ export class Controller {
   readonly playback: Playback;
   readonly #host: Host;
   #container: { readonly element: Element; readonly language: Language } | null = null;
-  #opened: { readonly token: string; readonly from: string | null } = { token: '', from: null };
-  #isDemo = false;
+  #opened: Parameters<Controller['open']> = ['play1'];
   /** The stop that the tour is at or on its way to. */
   #tour: { readonly stop: number; readonly hasArrived: boolean } | null = null;
   /** Whether the reader paused explicitly. If so, a command does not resume playback. */
@@ -42,22 +40,20 @@ export class Controller {
   }
 
   /** Opens a session. If `from` is a prefix of `token`, the session starts there and plays the rest as a demo. */
-  open(token: string, from: string | null = null): void {
-    this.#opened = { token, from };
-    this.#isDemo = from !== null;
+  open(token: string, from: string | null = null, isOwn = false): void {
+    this.#opened = [token, from, isOwn];
     this.#isHeld = false;
     this.#tour = null;
-    this.playback.open(token, from);
+    this.playback.open(token, from, { isOwn });
   }
 
   /** Goes to a stop of the tour, either by playing the way there or immediately. */
   tourTo(stop: number, isPlayed = false): void {
     const { token, from } = TOUR[stop]!;
-    this.#opened = { token: 'play1', from: null };
-    this.#isDemo = true;
+    this.#opened = ['play1'];
     this.#isHeld = false;
     this.#tour = { stop, hasArrived: !isPlayed };
-    this.playback.open(token, isPlayed ? from : null, isPlayed);
+    this.playback.open(token, isPlayed ? from : null, { stopsAtEnd: isPlayed });
   }
 
   /** Moves the view to another element and language. The session continues. */
@@ -87,7 +83,7 @@ export class Controller {
   #control(control: Control): void {
     const { playback } = this;
     const tour = this.#tour;
-    if (control === 'restart') return this.open(this.#opened.token, this.#opened.from);
+    if (control === 'restart') return this.open(...this.#opened);
     if (control === 'skip') return playback.skip();
     if (control === 'leave-tour') return this.open('play1');
     if (tour === null && (control === 'step' || control === 'back')) return playback.step(control);
@@ -108,7 +104,6 @@ export class Controller {
   /** The command that the tour asks for continues it. Any other command ends it and keeps the session. */
   #command(command: Command): void {
     if (JSON.stringify(command) === JSON.stringify(this.#cue)) return this.#control('step');
-    this.#isDemo = false;
     this.#tour = null;
     // Playback resumes, so that the reader sees the effect.
     if (!this.#isHeld && this.playback.mode === 'paused') this.playback.mode = 'play';
@@ -117,20 +112,14 @@ export class Controller {
 
   #render(): void {
     const { response, snapshot, drawn, latest, mode, isBusy } = this.playback;
-    const { canGoBack, error } = response;
-    if (drawn !== null && drawn !== this.#reported)
-      this.#host.onSnapshot(drawn, this.#tour !== null ? 'tour' : this.#isDemo ? 'demo' : null);
-    this.#reported = drawn;
-    if (this.#container === null || (drawn === null && error === undefined)) return;
+    const { canGoBack, error, isOwn = false } = response;
+    if (drawn !== null && this.playback.isCurrent && drawn !== this.#reported) {
+      this.#reported = drawn;
+      this.#host.onSnapshot(drawn, { isOwn, isTour: this.#tour !== null });
+    }
+    if (this.#container === null || snapshot === null || drawn === null) return;
     const { element, language } = this.#container;
     element.querySelector('.starting')?.remove();
-    if (snapshot === null || drawn === null)
-      return render(
-        <p class="bad" role="alert">
-          {error}
-        </p>,
-        element,
-      );
     render(
       <LanguageContext value={language}>
         <PlayView

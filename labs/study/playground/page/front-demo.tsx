@@ -46,7 +46,7 @@ export class FrontDemo {
   }
 
   #restart(from: string): void {
-    this.#playback.open(FRONT_DEMO.token, from, true);
+    this.#playback.open(FRONT_DEMO.token, from, { stopsAtEnd: true });
     this.#resume();
   }
 

@@ -89,7 +89,7 @@ export function PlayView(props: Props) {
               </p>
             ) : (
               <>
-                <p class="sentence">{error ?? sentenceOf(snapshot, latest, words)}</p>
+                <p class="sentence">{(!snapshot.isFull && error) || sentenceOf(snapshot, latest, words)}</p>
                 <WaitLine
                   snapshot={drawn}
                   onSkip={() => onControl('skip')}

@@ -80,12 +80,18 @@ export class Playback {
     return this.#inFlight !== null || this.#queue.length > 0;
   }
 
+  /** Whether the diagram shows the latest response, and no other session is about to replace it. */
+  get isCurrent(): boolean {
+    const isOpening = [this.#inFlight, ...this.#queue].some((request) => request?.kind === 'open');
+    return this.drawn === this.response.snapshot && !isOpening;
+  }
+
   /** Opens a session. If `from` is a prefix of `token`, the session starts there and plays the rest. */
-  open(token: string, from: string | null = null, stopsAtEnd = false): void {
+  open(token: string, from: string | null = null, { stopsAtEnd = false, isOwn = false } = {}): void {
     this.#stopsAtEnd = stopsAtEnd;
     this.mode = from === null ? 'paused' : 'play';
     this.#queue = [];
-    this.#enqueue({ kind: 'open', token, from });
+    this.#enqueue({ kind: 'open', token, from, isOwn });
   }
 
   setMode(mode: Mode): void {

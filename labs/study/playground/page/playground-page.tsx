@@ -2,13 +2,15 @@
  * Connects the playground to the study page: the URL, the challenges and the keyboard.
  *
  * The URL always identifies the session (`#play=TOKEN`), so a reload or a shared link shows the same history. The
- * sections of both languages show the same session.
+ * sections of both languages show the same session. The reader's own token is also in `history.state`, which survives a
+ * reload and is not part of a link. Only such a session, or one that starts without a fault, solves a challenge.
  */
 import { replayCommand } from '@mqlab/reports/cluster-view/short.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
-import { render } from 'preact';
+import { type ComponentChild, render } from 'preact';
 import type { PlayRequest, PlayResponse } from '../player.ts';
 import type { PlaySnapshot } from '../snapshot.ts';
+import { parsePlan } from '../token.ts';
 import content from './content.json' with { type: 'json' };
 import { Controller } from './controller.tsx';
 import type { Engine } from './engine.ts';
@@ -21,7 +23,6 @@ type PlaygroundHost = {
   readonly storage: { get(name: string): string | null; set(name: string, value: string): void };
 };
 
-const TOKEN = /^play1[\w.:=-]*$/;
 const DEFAULT_TOKEN = 'play1';
 const TOUR_NAME = 'tour';
 const TOUR_HEIGHT_PX = 720;
@@ -36,6 +37,8 @@ class PlaygroundPage {
   #urlName: string | null = null;
   #start = { name: '', token: DEFAULT_TOKEN };
   #token = DEFAULT_TOKEN;
+  /** The latest token that is the reader's own work. */
+  #ownToken: string | null = null;
   #urlTimer: ReturnType<typeof setTimeout> | undefined;
   #visible: HTMLElement | null = null;
 
@@ -44,7 +47,7 @@ class PlaygroundPage {
     this.#solved = new Set((host.storage.get('solved') ?? '').split(' ').filter(Boolean));
     this.controller = new Controller({
       post,
-      onSnapshot: (snapshot, script) => this.#onSnapshot(snapshot, script),
+      onSnapshot: (snapshot, { isOwn, isTour }) => this.#onSnapshot(snapshot, isOwn, isTour),
       copyLink: (token) => copy(new URL(`#${this.#visible?.id ?? 'play'}=${token}`, location.href).href),
     });
     for (const section of host.sections) section.addEventListener('click', (event) => this.#onClick(event));
@@ -52,28 +55,27 @@ class PlaygroundPage {
     this.#markSolved();
   }
 
-  show(section: HTMLElement): void {
+  /** `name` is the part of the URL after `=`: a token, the id of a question, or the tour. */
+  show(section: HTMLElement, name: string): void {
     this.#visible = section;
     this.controller.show(section.querySelector('.place')!, section.lang as Language);
-    const name = location.hash.slice(1).split('=').slice(1).join('=');
-    if (name === this.#urlName || (name === '' && this.#urlName !== null)) return this.#updateUrl();
     const situation = content.situations.find(({ question }) => question === name);
-    this.#open(
-      situation?.token ?? (TOKEN.test(name) ? name : DEFAULT_TOKEN),
-      name,
-      situation?.say ?? content.strings.lead,
-    );
+    const token = situation?.token ?? (name === '' || name === TOUR_NAME ? DEFAULT_TOKEN : name);
+    const isValid = isToken(token);
+    if (!isValid) section.dispatchEvent(new Event('damaged'));
+    if (name === this.#urlName || (name === '' && this.#urlName !== null)) return this.#updateUrl();
+    this.#open(isValid ? token : DEFAULT_TOKEN, name, situation?.say ?? content.strings.lead);
   }
 
   #open(token: string, name: string, lead: Record<Language, string>, from: string | null = null): void {
     this.#urlName = name;
     this.#start = { name, token };
     this.#token = token;
-    for (const section of this.#host.sections) {
+    for (const section of this.#host.sections)
       section.querySelector('.situation')!.textContent = lead[section.lang as Language];
-      render(null, section.querySelector('.result')!);
-    }
-    if (name !== TOUR_NAME) return this.controller.open(token, from);
+    this.#showResult(() => null);
+    if (name !== TOUR_NAME)
+      return this.controller.open(token, from, from === null && history.state?.ownToken === token);
     this.controller.tourTo(0);
     // On a small screen, the heading would push the diagram out of view.
     if (innerHeight < TOUR_HEIGHT_PX || innerWidth < innerHeight)
@@ -98,34 +100,45 @@ class PlaygroundPage {
     if (this.controller.pressKey(key)) event.preventDefault();
   }
 
-  #onSnapshot({ token, reached }: PlaySnapshot, script: 'tour' | 'demo' | null): void {
-    this.#token = script === 'tour' ? this.#start.token : token;
-    if (script !== 'tour' && this.#start.name === TOUR_NAME) this.#start = { name: '', token: DEFAULT_TOKEN };
+  #onSnapshot({ token, reached }: PlaySnapshot, isOwn: boolean, isTour: boolean): void {
+    this.#token = isTour ? this.#start.token : token;
+    if (isOwn) this.#ownToken = token;
+    if (!isTour && this.#start.name === TOUR_NAME) this.#start = { name: '', token: DEFAULT_TOKEN };
     this.#updateUrl();
     const challenge = content.challenges.find(({ goal }) => goal === reached.find((each) => !this.#solved.has(each)));
-    if (script !== null || challenge === undefined) return;
+    if (isTour || challenge === undefined) return;
+    if (!isOwn)
+      return this.#showResult((language) => (
+        <p class="note" role="status">
+          {wordsOf(language).notOwn(challenge.title[language])}
+        </p>
+      ));
     for (const goal of reached) this.#solved.add(goal);
     this.#host.storage.set('solved', [...this.#solved].join(' '));
     this.#markSolved();
-    for (const section of this.#host.sections) {
-      const language = section.lang as Language;
-      render(
-        <div class="done" role="status">
-          <p>{wordsOf(language).solved(challenge.title[language])}</p>
-          <code>{replayCommand(token)}</code>
-        </div>,
-        section.querySelector('.result')!,
-      );
-    }
+    this.#showResult((language) => (
+      <div class="done" role="status">
+        <p>{wordsOf(language).solved(challenge.title[language])}</p>
+        <code>{replayCommand(token)}</code>
+      </div>
+    ));
+  }
+
+  #showResult(result: (language: Language) => ComponentChild): void {
+    for (const section of this.#host.sections)
+      render(result(section.lang as Language), section.querySelector('.result')!);
   }
 
   #updateUrl(): void {
     clearTimeout(this.#urlTimer);
+    const { hash } = location;
     this.#urlTimer = setTimeout(() => {
-      if (!this.#visible?.classList.contains('on')) return;
+      // The reader may have moved to another history entry, whose `hashchange` is still to come.
+      if (!this.#visible?.classList.contains('on') || location.hash !== hash) return;
       // Keep the readable name of a situation until the reader has changed something.
       this.#urlName = this.#token === this.#start.token ? this.#start.name : this.#token;
-      history.replaceState(null, '', `#${this.#visible.id}${this.#urlName === '' ? '' : `=${this.#urlName}`}`);
+      const next = `#${this.#visible.id}${this.#urlName === '' ? '' : `=${this.#urlName}`}`;
+      if (next !== hash) history.replaceState({ ...history.state, ownToken: this.#ownToken }, '', next);
     }, URL_DELAY_MS);
   }
 
@@ -153,6 +166,15 @@ export function openPlayground(host: PlaygroundHost): PlaygroundPage {
   // The reader can start a challenge before the worker is running.
   const page = new PlaygroundPage(host, (request) => void worker.then((running) => running?.post(request)));
   return page;
+}
+
+function isToken(text: string): boolean {
+  try {
+    parsePlan(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** A page that was opened from a file may not have the Clipboard API. */

@@ -66,6 +66,7 @@ export function Counts({ snapshot: { counts, harmed } }: { snapshot: PlaySnapsho
   const words = useWords();
   const rows = [
     ['acknowledged', words.acknowledged, counts.acknowledged, 'good'],
+    ['rejected', words.rejected, counts.refused, 'half'],
     ['paid', words.paid, counts.paid, 'good'],
     ['lost', words.anomalies.lost, counts.lost, 'bad'],
     ['duplicated', words.anomalies.duplicated, counts.doubled, 'bad'],

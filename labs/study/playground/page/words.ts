@@ -46,6 +46,7 @@ const en = {
     string
   >,
   acknowledged: 'acknowledged',
+  rejected: 'rejected',
   paid: 'paid',
   pause: 'Pause',
   realTime: 'Real time',
@@ -62,6 +63,8 @@ const en = {
   settingsOf: { producer: 'Producer settings', topic: 'Topic settings', consumer: 'Consumer settings' },
   keys: 'Keys: → step, ← back, P play or pause, S send, N skip a wait, 1 2 3 kill or start a broker',
   solved: (challenge: string) => `✓ Solved: ${challenge}. To replay it on the command line:`,
+  notOwn: (challenge: string) =>
+    `“${challenge}” does not count here, because this session was prepared for you. Start the challenge below to solve it.`,
   events: {
     sent: ({ orders }) => `The producer sends ${orders}.`,
     stored: ({ who, orders }) => `${who}, the leader, appends ${orders} to its log.`,
@@ -152,6 +155,7 @@ const zh: typeof en = {
   },
   values: { after: '处理完再提交', before: '先提交再处理', again: '一直重试', aside: '发到死信队列' },
   acknowledged: '已确认',
+  rejected: '被拒绝',
   paid: '已付款',
   pause: '暂停',
   realTime: '实时运行',
@@ -168,6 +172,7 @@ const zh: typeof en = {
   settingsOf: { producer: '生产者配置', topic: '主题配置', consumer: '消费者配置' },
   keys: '快捷键：→ 下一步，← 上一步，P 播放或暂停，S 发订单，N 跳过等待，1 2 3 杀掉或启动 broker',
   solved: (challenge) => `✓ 完成：${challenge}。在命令行里重放：`,
+  notOwn: (challenge) => `这个场景是事先准备好的，所以“${challenge}”不算完成。请在下方点“开始”，自己做一遍。`,
   events: {
     sent: ({ orders }) => `生产者发出${orders}。`,
     stored: ({ who, orders }) => `leader（${who}）把${orders}写入日志。`,
