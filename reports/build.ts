@@ -27,7 +27,7 @@ import { renderPage } from './page/page.ts';
 import { guideFrom, PAGES, reportPage } from './page/report-page.ts';
 import { benchReportName, renderBench } from './render-bench.ts';
 import { renderEvidence } from './render-evidence.ts';
-import { renderIndex } from './render-index.ts';
+import { recordingsList, renderIndex } from './render-index.ts';
 import { type LabText, renderLab } from './render-lab.ts';
 import { pipelinePath, renderLesson } from './render-lesson.ts';
 import { chartName, type QuestionFile } from './render-summary.ts';
@@ -37,7 +37,7 @@ import { reportLanguage } from './study/fill.ts';
 import { translatedRun } from './study/labels.ts';
 import type { Question, Questions } from './study/load-questions.ts';
 import { localRuns } from './study/local-runs.ts';
-import { isRecorded, lessonName, lessonRun, quotedRun } from './study/recorded.ts';
+import { isRecorded, lessonName, lessonRun, quotedRun, standInOf } from './study/recorded.ts';
 import { loadReference } from './study/reference.ts';
 import { leadingResult } from './study/report-outlines.ts';
 import { cardsOf, studyFiles, summariesOf } from './study-site.ts';
@@ -89,6 +89,8 @@ function textOf(run: LabRunData, options: RenderOptions): LabText | undefined {
 }
 
 const evidenceAnchor = (lab: string, language: Language): string => anchor(`evidence.${lab}`, language);
+
+const pageOf = (file: string): string => file.replace(/md$/, 'html');
 
 /** The places of a lab's files on the page. */
 function anchorsOf(lab: string): [file: string, anchor: string][] {
@@ -165,7 +167,6 @@ function recordedLessons(
   const charts = new Map<string, string>();
   addCharts(run, charts);
   addNarrowChart(run, charts);
-  const pageOf = (file: string): string => file.replace(/md$/, 'html');
   const evidenceFiles = languages.map((language) => evidenceFile(run.lab, language));
   return labReports(run, questions, options, charts).flatMap(({ file, language = 'en', ...report }) => {
     const isEvidence = evidenceFiles.includes(file);
@@ -206,8 +207,8 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
   const questions = writtenQuestions(labs, options);
   const claimsFile = questions.length === 0 ? 'index.md' : 'claims.md';
   const labAnchors = new Map(labs.flatMap(({ lab }) => anchorsOf(lab)));
+  const index = { id: 'claims', file: claimsFile, markdown: renderIndex(labs, benches), anchors: labAnchors };
   const documents = [
-    { id: 'claims', file: claimsFile, markdown: renderIndex(labs, benches), anchors: labAnchors },
     ...labs.flatMap((run) => labReports(run, questions, options, charts)),
     ...benches.map((run) => ({
       id: benchReportName(run),
@@ -215,7 +216,7 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
       markdown: renderBench(run),
     })),
   ];
-  for (const { file, markdown } of documents) files.set(file, markdown);
+  for (const { file, markdown } of [index, ...documents]) files.set(file, markdown);
   for (const [path, svg] of charts) files.set(path, svg);
   const byLab = quotedRuns(labs, options);
   const language = primaryLanguage(options);
@@ -231,13 +232,14 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
   for (const [path, text] of files) if (path.endsWith('.md')) files.set(path, withMark(text));
   if (options.isMarkdownOnly) return files;
   for (const run of [...labs, ...benches]) files.set(`data/${runName(run)}.json`, runDataText(run));
-  const recordedReports = [...byLab.values()]
-    .map(lessonRun)
-    .filter(isRecorded)
-    .flatMap((run) => {
-      const local = labs.find(({ lab }) => lab === run.lab);
-      return recordedLessons(run, local, questions, options, files);
-    });
+  const recordings = [...byLab.values()].map(lessonRun).filter(isRecorded);
+  const recordedReports = recordings.flatMap((run) => {
+    const evidence = evidenceFile(run.lab, 'en');
+    if (!labAnchors.has(evidence)) labAnchors.set(evidence, `${RECORDED_PAGES}/${pageOf(evidence)}`);
+    const local = labs.find(({ lab }) => lab === run.lab);
+    return recordedLessons(run, local, questions, options, files);
+  });
+  const notRun = recordings.filter((run) => standInOf(run) === undefined);
   for (const run of labs) addNarrowChart(run, charts);
   const page = {
     title: options.title ?? (questions.length === 0 ? 'mqlab reports' : wordsOf(language).title),
@@ -248,7 +250,7 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
     summaries: perLanguage((each) => summariesOf(questions, byLab, each)),
     reference,
     cards,
-    documents: [...documents, ...recordedReports],
+    documents: [{ ...index, markdown: index.markdown + recordingsList(notRun) }, ...documents, ...recordedReports],
     charts,
     engine: questions.length === 0 ? undefined : options.engine,
   };

@@ -101,7 +101,8 @@ function verdictBlocks(run: LabRunData, language: Language): string[] {
   if (!isRecorded(run))
     return [setupLine(run, words), ...judgedClaims(run).map((claim) => verdictBox(run, claim, words, false))];
   // A recorded row has the runs of all scenarios of its claim and variant, and everything else of one scenario.
-  const rows = run.verdicts.map(({ claim, variant, runs, scenario = '–', verdict, measurement }) => [
+  const byClaim = judgedClaims(run).flatMap((id) => run.verdicts.filter(({ claim }) => claim === id));
+  const rows = byClaim.map(({ claim, variant, runs, scenario = '–', verdict, measurement }) => [
     measurement === undefined ? `${claim} · ${words.term(variant)}` : claim,
     formatNumber(runs),
     markdownProse(scenario),

@@ -44,8 +44,14 @@ export function renderIndex(labs: readonly LabRunData[], benches: readonly Bench
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
+/** The page adds this list to the index, which has only the verdicts of local runs. */
+export function recordingsList(recordings: readonly LabRunData[]): string {
+  const items = recordings.map(({ lab, title }) => `- [${markdownText(title)}](${evidenceFile(lab, 'en')})`);
+  return items.length === 0 ? '' : `\n## Verdicts of the recorded runs\n\n${items.join('\n')}\n`;
+}
+
 function summary(judged: readonly Judged[]): string {
-  if (judged.length === 0) return 'No claim has been tested yet.';
+  if (judged.length === 0) return 'No lab has been run in this directory yet.';
   const order: ClaimVerdict[] = [
     'confirmed',
     'refuted',

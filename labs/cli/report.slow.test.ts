@@ -16,6 +16,7 @@ test('report build needs no lab run, and writes a site whose links work under an
   const printed = await promisify(execFile)(process.execPath, [LAUNCHER, 'report', 'build', '--out', out]);
   expect(printed).toEqual({ stdout: expect.stringContaining(join(out, 'index.html')), stderr: '' });
   expect(existsSync(join(out, 'data'))).toBe(false);
+  expect(read('index.html')).toMatch(/Verdicts of the recorded runs<\/h3>\s*<ul>\s*<li><a href="pages\/recorded\//);
   expect(brokenLinks(out)).toEqual([]);
 });
 

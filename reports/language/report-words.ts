@@ -52,7 +52,7 @@ const en = {
     `The numbers are from a run that was recorded on ${date}. [The evidence](${evidence}) has its verdicts and limits. For your own, run \`npx mqlab lab run ${lab}\`.`,
   ownRun: (lesson: string) => `**You have run this lab too: [open your run](${lesson}).**`,
   latestRun: 'the latest run',
-  lessons: (count: number): string => (count === 1 ? 'Lesson' : 'Lessons'),
+  lesson: 'Lesson',
   recordedEvidence: (lab: string, date: string) =>
     `The run was recorded on ${date}. The recording has every claim and limit, but only some of the scenarios, counterexamples and measurements. For all of them, run \`npx mqlab lab run ${lab}\`.`,
   recordedColumns: ['Claim', 'Runs of all its scenarios', 'One of the scenarios', 'Result of that scenario'],
@@ -176,7 +176,7 @@ const zh: typeof en = {
     `文中的数字来自 ${date} 记录的一次运行，结论和局限见[证据](${evidence})。运行 \`npx mqlab lab run ${lab}\` 可以得到你自己的结果。`,
   ownRun: (lesson) => `**你也跑过这个实验**：[查看你的运行结果](${lesson})。`,
   latestRun: '最近一次运行',
-  lessons: () => '实验讲解',
+  lesson: '讲解',
   recordedEvidence: (lab, date) =>
     `这次运行记录于 ${date}。记录保留了全部说法和局限，但场景、反例和测量值只保留了一部分。运行 \`npx mqlab lab run ${lab}\` 可以得到完整的证据。`,
   recordedColumns: ['说法', '所有场景的运行总数', '其中一个场景', '该场景的结果'],

@@ -133,7 +133,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
     async (language) => {
       const { page, messages } = await open({ at: anchor('consume-once', language), width: 390 });
       const lesson = `${url}#${anchor('report.dedup', language)}`;
-      await page.locator('.on .lessons a').first().click();
+      await page.click('.on .lesson a');
       await page.waitForURL(lesson);
       await page.locator('.on a[href*=evidence]').click();
       await page.waitForURL(`**/dedup.evidence${language === 'en' ? '' : '.zh'}.html`);
@@ -156,7 +156,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
       const { page } = await open({ at: anchor('piled-up', language) });
       const own = `a[href="#${anchor('report.backlog', language)}"]`;
       expect(await page.locator(`.question ${own}`).count()).toBe(0);
-      await page.locator('.on .lessons a').first().click();
+      await page.click('.on .lesson a');
       expect(await page.locator('.report.on').innerText()).not.toContain('keys=77');
       await page.click(`.on ${own}`);
       await expect.poll(() => page.locator('.report.on').innerText()).toContain('keys=77');

@@ -9,7 +9,7 @@ import type { Language } from '../language/languages.ts';
 import { reportWords } from '../language/report-words.ts';
 import { type Words, wordsOf } from '../language/words.ts';
 import type { Piece } from '../placeholders.ts';
-import { relevance } from '../render-summary.ts';
+import { questionsOf, relevance } from '../render-summary.ts';
 import type { LabRunData, VerdictRow } from '../run-data.ts';
 import { storyHtml } from '../story/story-html.ts';
 import { storyRunOf } from '../story/story-run.ts';
@@ -72,8 +72,8 @@ ${headed('code', codeHtml(sources))}${exerciseHtml(question, language)}
 ${headed('next', followUps(question, sources))}
 <details class="depth"><summary>${escapeXml(words.headings.depth)}</summary>${part('depth')}</details>
 ${headed('cost', part('cost'))}
+${lessonHtml(sources)}
 ${references === '' ? '' : `<details class="sources"><summary>${escapeXml(words.headings.sources)}</summary><div lang="en">${blocksHtml(references, language)}</div></details>`}
-${lessonsHtml(sources)}
 ${evidence(question, sources)}
 <nav class="turn" aria-label="${escapeXml(words.allQuestions)}">${link(place.before, words.previous)}${link(place.after, words.next)}</nav>
 </article>`;
@@ -192,19 +192,16 @@ function followUps(question: Question, sources: Sources): string {
     .join('\n');
 }
 
-/** The links to the lessons of the question's labs. The one that it takes the most from comes first. */
-function lessonsHtml({ question, language, runs }: Sources): string {
-  const { labeled } = wordsOf(language);
-  const links = labsOf(question)
-    .toSorted((a, b) => relevance(question, b) - relevance(question, a))
-    .flatMap((lab) => runs.get(lab) ?? [])
-    .map(
-      (run) =>
-        `<a href="#${reportAnchor(...lessonPlace(run, language))}">${escapeXml(translatedRun(lessonRun(run), language).title)}</a>`,
-    );
-  return links.length === 0
-    ? ''
-    : `<p class="lessons">${labeled(reportWords[language].lessons(links.length), links.join(' · '))}</p>`;
+/** The link to the lesson of the lab that the question takes the most from. Its evidence lists the others. */
+function lessonHtml({ question, language, runs }: Sources): string {
+  const [run] = [...labsOf(question), ...runs.keys()]
+    .filter((lab) => questionsOf(lab, [question]).length > 0)
+    .sort((a, b) => relevance(question, b) - relevance(question, a))
+    .flatMap((lab) => runs.get(lab) ?? []);
+  if (run === undefined) return '';
+  const { title } = translatedRun(lessonRun(run), language);
+  const link = `<a href="#${reportAnchor(...lessonPlace(run, language))}">${escapeXml(title)}</a>`;
+  return `<p class="lesson">${wordsOf(language).labeled(reportWords[language].lesson, link)}</p>`;
 }
 
 /** A collapsed list of the tested claims, with their labs, run counts and replay commands. */
