@@ -191,7 +191,7 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', () => {
       await press('[data-do=next]');
     }
     while ((await inQuiz('[data-do=again]').count()) === 0) await finishCard();
-    expect(await inQuiz('.note').textContent()).toBe('Predictions right: 2 / 9');
+    expect(await inQuiz('.note').textContent()).toBe('Predictions right: 2 / 10');
     // Only first attempts count, so a card that was known later is still weak.
     expect(await inQuiz('.result li').allTextContents()).toEqual([
       `${titleOf('consume-once')}3 / 4 cards to review`,
