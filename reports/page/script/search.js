@@ -78,10 +78,13 @@
       const { lesson } = document.querySelector(`.bar[lang=${title.closest('.view').lang}] input`).dataset;
       // What several lessons say in the same words is not about their subject.
       const own = blocks[at].filter((text) => copies.get(text).length < 3);
-      add(title, lesson + title.textContent, [
-        [3, `${title.textContent} ${title.id.split('.').at(-1)}`],
+      // The reader's run and the recording of a lab are one result.
+      const result = idOf(title.id).replace(/-recorded$/, '');
+      const fields = [
+        [3, `${title.textContent} ${result.split('.')[1]}`],
         [1, own.join(' ')],
-      ]);
+      ];
+      add(title, lesson + title.textContent, fields, result);
     }
     for (const list of document.querySelectorAll('.terms')) {
       [...list.children].forEach((term, at) => {
