@@ -6,10 +6,10 @@
  * `NAME.md`, and the links are adjusted last.
  */
 import { markdownText } from './escape.ts';
+import { ownReportsPlace } from './generated-files.ts';
 import { type Language, languages } from './language/languages.ts';
 import { wordsOf } from './language/words.ts';
 import { markdownTable } from './markdown-blocks.ts';
-import { ownReportsPlace } from './own-reports.ts';
 import { anchor, openingOf } from './page/inline-markdown.ts';
 import { loadPlayground } from './page/playground-html.ts';
 import type { LabRunData } from './run-data.ts';

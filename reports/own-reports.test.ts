@@ -5,8 +5,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { renderReports } from './build.ts';
 import { drawChart } from './charts/draw.ts';
 import { markdownText } from './escape.ts';
-import { withMark } from './generated-files.ts';
-import { listOwnReports, ownReportsPlace, writeOwnReport } from './own-reports.ts';
+import { ownReportsPlace, withMark } from './generated-files.ts';
+import { listOwnReports, writeOwnReport } from './own-reports.ts';
 import { orderingRun } from './test/fixture.ts';
 
 function directoryWith(files: Record<string, string>): { directory: string; read: (name: string) => string } {

@@ -13,6 +13,7 @@ import {
   isGeneratedFile,
   MARKDOWN_MARK,
   namesInDirectory,
+  ownReportsPlace,
   removeGenerated,
   writeReportFiles,
 } from './generated-files.ts';
@@ -27,11 +28,6 @@ const OWN_PAGES = `${PAGES}/own`;
 const PLACE = new RegExp(`<!-- own-reports (${languages.join('|')}) -->[^]*?<!-- end -->`, 'g');
 
 type OwnReport = { readonly path: string; readonly title: string; readonly markdown: string };
-
-/** The place of the list in a Markdown or HTML file. */
-export function ownReportsPlace(language: Language, list = ''): string {
-  return `<!-- own-reports ${language} -->${list}<!-- end -->`;
-}
 
 /** The text of a file that mqlab has generated. */
 function generatedText(file: string): string | undefined {

@@ -1,10 +1,10 @@
 /** Renders the front page, the glossary and the cheat sheet in one language. */
 
 import { escapeXml } from '../escape.ts';
+import { ownReportsPlace } from '../generated-files.ts';
 import type { Language } from '../language/languages.ts';
 import { wordsOf } from '../language/words.ts';
 import { mainLabsFirst } from '../main-labs.ts';
-import { ownReportsPlace } from '../own-reports.ts';
 import type { LabRunData } from '../run-data.ts';
 import { exercisesOf } from '../study/exercise.ts';
 import { reportLanguage } from '../study/fill.ts';
