@@ -8,6 +8,7 @@
  * (`generated-files.ts`).
  */
 
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawChart, drawWitness } from './charts/draw.ts';
@@ -21,6 +22,7 @@ import { checkRunData, readRunData, runDataFiles, runDataText, runName, writeRun
 import { mainLabsFirst } from './main-labs.ts';
 import { chartPath, evidenceFile, repeatedWitnesses, reportFile, witnessChartName } from './markdown-blocks.ts';
 import { listOwnReports } from './own-reports.ts';
+import { EDITOR_FILE } from './page/editor-html.ts';
 import { anchor, reportAnchor } from './page/inline-markdown.ts';
 import { narrowPath, type PageDocument } from './page/markdown-page.ts';
 import { renderPage } from './page/page.ts';
@@ -60,6 +62,8 @@ type RenderOptions = {
   readonly checkout?: string;
   /** The engine pack from `enginePack()` in `labs/`. Without it, the page has no playground. */
   readonly engine?: Uint8Array | undefined;
+  /** The script from `editorScript()` in `labs/`. Without it and the engine, the page has no lab editor. */
+  readonly editor?: Uint8Array | undefined;
 };
 
 type BuildOptions = RenderOptions & {
@@ -241,6 +245,9 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
   });
   const notRun = recordings.filter((run) => standInOf(run) === undefined);
   for (const run of labs) addNarrowChart(run, charts);
+  const engine = questions.length === 0 ? undefined : options.engine;
+  const editor = engine && options.editor;
+  if (editor !== undefined) files.set(EDITOR_FILE, new TextDecoder().decode(editor));
   const page = {
     title: options.title ?? (questions.length === 0 ? 'mqlab reports' : wordsOf(language).title),
     language,
@@ -252,7 +259,9 @@ export function renderReports(runs: readonly RunData[], options: RenderOptions =
     cards,
     documents: [{ ...index, markdown: index.markdown + recordingsList(notRun) }, ...documents, ...recordedReports],
     charts,
-    engine: questions.length === 0 ? undefined : options.engine,
+    engine,
+    // A browser must not take the script of an earlier build from its cache.
+    editor: editor && `${EDITOR_FILE}?${hash('sha256', editor).slice(0, 12)}`,
   };
   files.set('index.html', renderPage(page));
   return files;

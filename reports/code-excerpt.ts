@@ -7,6 +7,9 @@
  */
 import type { CodeExcerpt } from './run-data.ts';
 
+/** The file as a reader gets it. */
+export const withoutMarks = (source: string): string => source.replace(/^ *\/\/ #(excerpt .*|end)\r?\n/gm, '');
+
 /** @throws Error if the excerpt does not exist or is not terminated. */
 export function extractCode(source: string, path: string, anchor: string, language = 'ts'): CodeExcerpt {
   const lines = source.split(/\r?\n/);

@@ -9,7 +9,6 @@ import { labFileOf } from '../kit/catalog/directories.ts';
 import { clientTitle } from '../kit/drivers/versions.ts';
 import { configured } from '../kit/engine/configure.ts';
 import type { RunLabOptions } from '../kit/engine/lab-runner.ts';
-import { tokenOfRun } from '../kit/engine/replay-token.ts';
 import { clusterFlags, inputFlags } from '../kit/engine/rows.ts';
 import { SEED_DEFAULT } from '../kit/engine/search.ts';
 import { environmentOf, withRecords } from '../kit/environment.ts';
@@ -20,9 +19,8 @@ import { loadLab } from '../kit/registry.ts';
 import type { TargetKind } from '../kit/targets/target.ts';
 import { faultsOf, setupOf, variantOf } from '../kit/user-lab/file/definition.ts';
 import type { Side } from '../kit/user-lab/file/variants.ts';
-import { type JudgeSettings, judgeLab } from '../kit/user-lab/judge.ts';
+import { type JudgeSettings, judgeLab, RUNS } from '../kit/user-lab/judge.ts';
 import {
-  clientsText,
   closingLines,
   detailOf,
   exampleLines,
@@ -30,13 +28,12 @@ import {
   type UserLabResult,
   verdictText,
 } from '../kit/user-lab/output/result.ts';
+import { tokenOfTrial } from '../kit/user-lab/output/token.ts';
+import type { SeededPlan } from '../kit/user-lab/plan.ts';
 import { lackedFaults, type Skipped } from '../kit/user-lab/repeat.ts';
 import { TrialPool } from '../kit/user-lab/search/pool.ts';
 import type { SideResult } from '../kit/user-lab/search/verdict.ts';
 import type { Trial } from '../kit/user-lab/trial.ts';
-
-/** Scales the search. */
-const RUNS = { quick: 100, full: 1000 } as const;
 
 export type Opened = Awaited<ReturnType<typeof openFile>>;
 type Result = UserLabResult['results'][number];
@@ -59,21 +56,8 @@ export async function openFile(
   const command = (flags: string): string =>
     invoked(`lab run ${shellWord(file)}${flags}${inputFlags(options.input ?? {})}`);
   const inputName = input === undefined ? '' : nameInput(input);
-  const replayOf = (side: Side, target: TargetKind, run: Pick<Trial, 'plan' | 'seed'> & Partial<Trial>): string => {
-    const { plan, seed, historyHash } = run;
-    const replay = {
-      lab: lab.name,
-      scenario: side,
-      variant: variantOf(setup.applications[side]!),
-      target,
-      client: run.client ?? 'mqlab',
-      seed,
-      input: inputName,
-      plan,
-      parameters,
-      clients: clientsText(run) || undefined,
-    } as const;
-    const token = tokenOfRun(replay, historyHash);
+  const replayOf = (side: Side, target: TargetKind, run: SeededPlan & Partial<Trial>): string => {
+    const token = tokenOfTrial(setup.applications[side]!, run, { lab: lab.name, target, input: inputName, parameters });
     return command(` --replay ${token}${target === 'external' ? clusterFlags(options) : ''}`);
   };
   const withReplay = (result: SideResult): Result => ({

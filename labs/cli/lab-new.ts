@@ -7,6 +7,7 @@ import { say } from '@mqlab/core/cli/kit/output.ts';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { oneOf, UsageError } from '@mqlab/core/support/usage-error.ts';
+import { withoutMarks } from '@mqlab/reports/code-excerpt.ts';
 import { LAB_FILE } from '../kit/any-lab.ts';
 import { labModule, labNames } from '../kit/catalog/directories.ts';
 import { STARTERS, starterPath } from '../kit/user-lab/starters.ts';
@@ -22,7 +23,7 @@ const sourceOf = (path: string): string => String(readUserFile(path, 'source'));
 
 /** Without the marks of excerpts, and without types unless the copy is TypeScript. */
 async function copyOf(path: string, file: string): Promise<string> {
-  const source = sourceOf(path).replace(/^ *\/\/ #(excerpt .*|end)\n/gm, '');
+  const source = withoutMarks(sourceOf(path));
   if (/ts$/.test(file) || !/ts$/.test(path)) return source;
   const { transform } = await import('../kit/user-lab/file/sucrase.ts');
   const { code } = transform(source, { transforms: ['typescript'], disableESTransforms: true });

@@ -21,12 +21,13 @@ type Options = {
 /** Fails before a long run if its report cannot be written. `reports` holds the names of labs or benchmarks. */
 export async function checkReportDirectory(out: string, reports: readonly string[]): Promise<void> {
   const { checkReportPaths } = await import('@mqlab/reports/generated-files.ts');
+  const { EDITOR_FILE } = await import('@mqlab/reports/page/editor-html.ts');
   const { evidenceFile, reportFile } = await import('@mqlab/reports/markdown-blocks.ts');
   const ofReports = reports.flatMap((name) => [
     ...languages.flatMap((language) => [reportFile(name, language), evidenceFile(name, language)]),
     `data/${name}.json`,
   ]);
-  checkReportPaths(out, ['index.html', 'index.md', 'claims.md', 'terms.md', 'study-guide.md', ...ofReports]);
+  checkReportPaths(out, ['index.html', EDITOR_FILE, 'index.md', 'claims.md', 'terms.md', 'study-guide.md', ...ofReports]);
 }
 
 export const openReport: ReportWriter = async (out, report) => {
@@ -38,14 +39,17 @@ export const openReport: ReportWriter = async (out, report) => {
 export async function writeReports(out: string, { onProblem, ...options }: Options = {}): Promise<string[]> {
   const { buildReports } = await import('@mqlab/reports/build.ts');
   const { loadQuestions } = await import('@mqlab/reports/study/load-questions.ts');
-  const { enginePack } = await import('../study/playground/engine/engine.ts');
+  const { editorScript, enginePack } = await import('../study/playground/engine/engine.ts');
   const { withSavedPlots } = await import('@mqlab/reports/charts/plot-cache.ts');
+  const report = onProblem ?? ((problem: string): void => console.error(problem));
+  const [engine, editor] = await Promise.all([enginePack(report), editorScript(report)]);
   const build = {
     ...options,
     runDataDir: join(out, 'data'),
     outDir: out,
     questions: loadQuestions(),
-    engine: await enginePack(onProblem ?? ((problem) => console.error(problem))),
+    engine,
+    editor,
     ...(onProblem === undefined ? {} : { onProblem }),
   };
   return withSavedPlots(SAVED_PLOTS, () => buildReports(build));

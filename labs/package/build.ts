@@ -13,7 +13,7 @@ import { phrasesInSources, SHIPPED_PHRASES } from '../check/service/secrets/phra
 import { bundlePage } from '../console/bundle-page.ts';
 import { SHIPPED_SCRIPT } from '../console/page-files.ts';
 import { labNames } from '../kit/catalog/directories.ts';
-import { bundleEngine } from '../study/playground/engine/bundle.ts';
+import { bundleEditor, bundleEngine } from '../study/playground/engine/bundle.ts';
 import { SHIPPED } from '../study/playground/engine/engine.ts';
 import { licencesOf } from './licences.ts';
 import { objectSpreadPlugin } from './older-node/object-spread.ts';
@@ -131,7 +131,9 @@ for (const path of DATA) {
   if (path.endsWith('.wasm')) modules.add(join(TOP, 'node_modules', path));
   cpSync(join(TOP, 'node_modules', path), join(folder(join(made, 'packages', dirname(path))), basename(path)));
 }
-writeFileSync(join(folder(join(made, dirname(SHIPPED))), basename(SHIPPED)), await bundleEngine(modules));
+folder(join(made, dirname(SHIPPED.bundleEngine)));
+writeFileSync(join(made, SHIPPED.bundleEngine), await bundleEngine(modules));
+writeFileSync(join(made, SHIPPED.bundleEditor), await bundleEditor(modules));
 writeFileSync(join(folder(join(made, dirname(SHIPPED_SCRIPT))), basename(SHIPPED_SCRIPT)), await bundlePage(modules));
 writeFileSync(
   join(folder(join(made, dirname(SHIPPED_PHRASES))), basename(SHIPPED_PHRASES)),

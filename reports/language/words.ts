@@ -113,6 +113,7 @@ const en = {
   exerciseCount: (count: number) => `${count} ${count === 1 ? 'exercise' : 'exercises'}`,
   /** The name and the description of each link under the study paths. */
   shortcuts: {
+    tasks: { name: 'Practice', about: 'Repair a bug in the page' },
     exercises: { name: 'Exercises', about: 'Fix a broken service' },
     course: { name: 'Course', about: 'Build your own queue' },
     play: { name: 'Playground', about: 'Break a running cluster' },
@@ -296,6 +297,7 @@ const zh: typeof en = {
   questionCount: (count) => `${count} 道题`,
   exerciseCount: (count) => `${count} 个练习`,
   shortcuts: {
+    tasks: { name: '修 bug', about: '在页面里改代码并运行' },
     exercises: { name: '练习', about: '修好有 bug 的服务' },
     course: { name: '课程', about: '从零手写消息队列' },
     play: { name: '动手实验', about: '搞坏一个运行中的集群' },

@@ -12,6 +12,7 @@ import { translatedRun } from '../study/labels.ts';
 import { type Question, questionGroups, type Summary } from '../study/load-questions.ts';
 import { localRuns } from '../study/local-runs.ts';
 import type { Danger, Reference } from '../study/reference.ts';
+import { practiceListHtml } from './editor-html.ts';
 import { exerciseListHtml } from './exercise-html.ts';
 import { findingsHtml } from './findings-html.ts';
 import { anchor, blocksHtml, lineHtml, openingOf, plain, reportAnchor, trapHtml } from './inline-markdown.ts';
@@ -25,6 +26,7 @@ export function frontHtml(
   language: Language,
   isPlayed = false,
   local: readonly LabRunData[] = localRuns(runs),
+  isEdited = false,
 ): string {
   const words = wordsOf(language);
   const cards = (group: Question['group']): string =>
@@ -50,7 +52,7 @@ ${findingsHtml(local, language)}
 <div class="opening">
 <p class="lead">${escapeXml(words.lead)}</p>
 ${pathChoicesHtml(reference.paths, language)}
-${shortcutsHtml(local[0], language, isPlayed)}
+${shortcutsHtml(local[0], language, isPlayed, isEdited)}
 ${ownReportsPlace(language)}
 <h2>${escapeXml(words.groups.first)}</h2>
 <ol class="cards">
@@ -59,6 +61,7 @@ ${cards('first')}
 </div>
 ${isPlayed ? frontDemoHtml(language) : ''}
 ${later.join('\n')}
+${isEdited ? practiceListHtml(language) : ''}
 ${exerciseListHtml(exercises, language)}
 ${reportsHtml(local, language)}
 ${mapHtml(reference, summaries, language)}
@@ -82,7 +85,7 @@ ${trapHtml(trap, language)}</li>`;
 const reportOf = (run: LabRunData, language: Language): string => reportAnchor(run.lab, reportLanguage(run, language));
 
 /** The links to everything that is not a question. Without a report, the last one leads to how to get one. */
-function shortcutsHtml(latest: LabRunData | undefined, language: Language, isPlayed: boolean): string {
+function shortcutsHtml(latest: LabRunData | undefined, language: Language, isPlayed: boolean, isEdited: boolean): string {
   const { shortcuts, latestReport, latestRun, labeled } = wordsOf(language);
   const link = (target: string, name: string, about: string, className: string): string =>
     `<a class="${className}" href="#${target}"><strong>${escapeXml(name)}</strong> <small>${escapeXml(about)}</small></a>`;
@@ -92,7 +95,7 @@ function shortcutsHtml(latest: LabRunData | undefined, language: Language, isPla
     latest === undefined
       ? to('reports')
       : link(reportOf(latest, language), latestReport, labeled(latestRun, latest.lab), 'latest');
-  return `<nav class="shortcuts">${to('exercises')}${to('course')}${isPlayed ? to('play', 'scripted') : ''}${report}</nav>`;
+  return `<nav class="shortcuts">${isEdited ? to('tasks', 'scripted') : ''}${to('exercises')}${to('course')}${isPlayed ? to('play', 'scripted') : ''}${report}</nav>`;
 }
 
 function reportsHtml(local: readonly LabRunData[], language: Language): string {

@@ -1,7 +1,7 @@
 /**
- * Renders the offline page: the study guide in every language, the reports, and the engine pack. The file is
- * self-contained, and its content security policy blocks all network access. The policy allows `eval`, because the
- * protocol codecs and the view bundle are compiled at run time.
+ * Renders the offline page: the study guide in every language, the reports, and the engine pack. Its content
+ * security policy allows no request but that for the editor's script. The policy allows `eval`, because the protocol
+ * codecs and the view bundle are compiled at run time.
  *
  * Without JavaScript, the page reads as one long document. The scripts show one section at a time, and add search, the
  * story player and the quiz.
@@ -19,6 +19,7 @@ import { exercisesOf } from '../study/exercise.ts';
 import type { Question, Summary } from '../study/load-questions.ts';
 import type { Reference } from '../study/reference.ts';
 import { courseHtml } from './course-html.ts';
+import { editorLinks, editorSectionsHtml } from './editor-html.ts';
 import { exerciseHtml } from './exercise-html.ts';
 import { frontHtml, sheetHtml, termsHtml } from './front-html.ts';
 import { anchor } from './inline-markdown.ts';
@@ -56,6 +57,7 @@ const scripts = [
   'playground',
   'planner',
   'experiment',
+  'editor',
   'paths',
   'quiz-cards',
   'quiz-report',
@@ -84,6 +86,8 @@ type Page = {
    * The engine pack, which `script/engine.js` unpacks. Without it, the page has no playground and stories are static.
    */
   readonly engine?: Uint8Array | undefined;
+  /** The URL of the editor's script, relative to the page. Without it, no lab can be edited. */
+  readonly editor?: string | undefined;
 };
 
 /** A lab's controls come before the commands to try next. */
@@ -95,9 +99,10 @@ function withControls({ html, headings }: Fragment, { run, language = 'en' }: Pa
 }
 
 /** Without JavaScript, a report is collapsed until the reader opens it. */
-function reportHtml(document: PageDocument, { charts, language, questions, engine }: Page, home: string): string {
+function reportHtml(document: PageDocument, { charts, language, questions, engine, editor }: Page, home: string): string {
   const fragment = renderFragment(document, charts);
-  const html = engine === undefined ? fragment.html : withControls(fragment, document);
+  const links = editor && document.run ? editorLinks(document.run.lab, document.language ?? 'en') : '';
+  const html = (engine === undefined ? fragment.html : withControls(fragment, document)).replace('</h2>', `$&${links}`);
   // A lab's name leads to its report too, unless a question has that name.
   const isTaken = questions.some(({ id }) => anchor(id, document.language ?? 'en') === document.id);
   const alias = document.titleId === undefined || isTaken ? '' : ` id="${document.id}"`;
@@ -109,6 +114,7 @@ function reportHtml(document: PageDocument, { charts, language, questions, engin
 function studyHtml(page: Page, language: Language): string {
   const { questions, runs, summaries, reference, engine } = page;
   const isPlayed = engine !== undefined;
+  const isEdited = page.editor !== undefined;
   if (questions.length === 0) return '';
   const articles = questions.map((question, at) => {
     const [before, after] = [questions[at - 1], questions[at + 1]];
@@ -118,18 +124,20 @@ function studyHtml(page: Page, language: Language): string {
       {
         number: at + 1,
         isPlayed,
+        isEdited,
         ...(before === undefined ? {} : { before }),
         ...(after === undefined ? {} : { after }),
       },
     );
   });
   return [
-    frontHtml(summaries[language], reference, [...runs.values()], language, isPlayed, page.localRuns),
+    frontHtml(summaries[language], reference, [...runs.values()], language, isPlayed, page.localRuns, isEdited),
     ...reference.paths.map((path) => pathHtml(path, questions, language)),
     ...articles,
     ...exercisesOf(questions, language).map((exercise) => exerciseHtml(exercise, language)),
     courseHtml(questions, language),
     ...(isPlayed ? [playgroundHtml(summaries[language], language), plannerHtml(language)] : []),
+    isEdited ? editorSectionsHtml(language) : '',
     sheetHtml(summaries[language], reference, language),
     termsHtml(reference, language),
   ].join('\n');
@@ -163,8 +171,9 @@ export function renderPage(page: Page): string {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline' 'unsafe-eval'; worker-src blob:; img-src data:">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'self' file: 'unsafe-inline' 'unsafe-eval'; worker-src blob:; img-src data:">
 <link rel="icon" href="data:,">
+${page.editor === undefined ? '' : `<meta name="editor" content="${page.editor}">`}
 <title>${escapeXml(page.title)}</title>
 <script>
 document.documentElement.classList.add('js');

@@ -24,6 +24,7 @@ import { chartWithSystems, systemsOfClaim, tableWithSystems, testedOn } from '..
 import { type PartName, splitAtHeadings } from '../template.ts';
 import { codeBlockHtml } from './code-html.ts';
 import { courseInvitationHtml } from './course-html.ts';
+import { editorLinksOf } from './editor-html.ts';
 import { exerciseLink } from './exercise-html.ts';
 import { anchor, blocksHtml, lineHtml, plain, reportAnchor, tones, trapHtml } from './inline-markdown.ts';
 import { responsiveChart } from './markdown-page.ts';
@@ -34,6 +35,8 @@ type QuestionPlace = {
   readonly number: number;
   /** Whether the page has the playground. */
   readonly isPlayed?: boolean;
+  /** Whether it has the lab editor. */
+  readonly isEdited?: boolean;
   readonly before?: Question;
   readonly after?: Question;
 };
@@ -55,7 +58,8 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
   const hasDiagram = text.parts.has('diagram');
   const tryIt =
     place.isPlayed === true
-      ? experimentLink(sources) + playLink(question.id, language) + plannerLink(question.id, language)
+      ? (place.isEdited ? editorLinksOf(question, sources.questions, language) : '') +
+        experimentLink(sources) + playLink(question.id, language) + plannerLink(question.id, language)
       : '';
   return `<article class="view question" id="${anchor(question.id, language)}" lang="${language}" data-key="${question.id}"${termsData(listIn(text, 'terms'))} data-search="${escapeXml(searchWords(question))}">
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(words.allQuestions)}</a></p>

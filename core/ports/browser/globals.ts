@@ -38,6 +38,12 @@ const listeners = new Set<RejectionListener>();
   for (const listener of listeners) listener(reason, promise);
 });
 
+let onUncaught: ((error: unknown) => void) | null = null;
+(globalThis as unknown as EventTarget).addEventListener('error', (event) => {
+  if (onUncaught !== null) event.preventDefault();
+  onUncaught?.(Reflect.get(event, 'error'));
+});
+
 const process = {
   platform: 'browser',
   env: {},
@@ -48,8 +54,9 @@ const process = {
   emitWarning: () => {},
   nextTick: queueMicrotask,
   memoryUsage: () => ({ rss: 0, heapUsed: 0, heapTotal: 0, external: 0, arrayBuffers: 0 }),
-  hasUncaughtExceptionCaptureCallback: () => true,
-  setUncaughtExceptionCaptureCallback: () => {},
+  hasUncaughtExceptionCaptureCallback: () => onUncaught !== null,
+  setUncaughtExceptionCaptureCallback: (callback: typeof onUncaught) => void (onUncaught = callback),
+  emit: () => false,
   listeners: () => [...listeners],
   removeAllListeners: () => listeners.clear(),
   on: (_name: string, listener: RejectionListener) => listeners.add(listener),

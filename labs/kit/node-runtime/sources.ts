@@ -17,6 +17,8 @@ import { GLOBAL_NAMES } from './globals.ts';
 /** The parameter through which the user's own files report to mqlab. */
 export const HOOKS = '__mqlab';
 const MODULE_NAMES = ['module', 'exports', 'require', '__filename', '__dirname', IMPORT_META, IMPORT, HOOKS];
+/** V8 writes `at name (path:1:2)`, and other engines `name@path:1:2`. */
+const FRAME = /^(?: +at (?:async )?|[^@\n]*@(?=\/))?(.*?):(\d+)(?::\d+)?\)?$/gm;
 const IMPORT_CONDITIONS = new Set(['node', 'import']);
 
 export type Factory = (...scope: unknown[]) => () => void;
@@ -65,7 +67,7 @@ export class Sources {
   /** The files in the stack of an error, with their lines, from the innermost. */
   *framesOf(error: unknown): Generator<readonly [SourceFile, number]> {
     const stack = error instanceof Error ? String(error.stack) : '';
-    for (const [, place, line] of stack.matchAll(/^(?: +at (?:async )?)?(.*?):(\d+)(?::\d+)?\)?$/gm)) {
+    for (const [, place, line] of stack.matchAll(FRAME)) {
       const file = this.#files.get(place!) ?? this.#files.get(place!.slice(place!.indexOf(' (') + 2));
       if (file !== undefined) yield [file, Number(line)];
     }

@@ -9,6 +9,9 @@ import { repeatable, repeatSide, type Skipped } from './repeat.ts';
 import { type SearchSettings, searchSide } from './search/search.ts';
 import type { SideResult } from './search/verdict.ts';
 
+/** Scales the search, by profile. */
+export const RUNS = { quick: 100, full: 1000 } as const;
+
 export interface JudgeSettings extends Omit<Environment, 'input'>, Pick<SearchSettings, 'seed' | 'runs' | 'runner'> {
   /** The real ones. */
   readonly targets: readonly TargetKind[];

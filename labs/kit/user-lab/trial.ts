@@ -27,6 +27,7 @@ import { shown } from './file/program.ts';
 import type { Side } from './file/variants.ts';
 import { recordsOf, type SeededPlan, type UserPlan } from './plan.ts';
 import { Activity } from './run/activity.ts';
+import { type CallSite, CallSites } from './run/call-sites.ts';
 import { clusterOf } from './run/cluster.ts';
 import { type ClusterEvent, watchCluster } from './run/cluster-watch.ts';
 import { watchGroups } from './run/group-watch.ts';
@@ -75,8 +76,9 @@ export interface TrialSettings extends Omit<Environment, 'input'>, Pick<RunSetti
 
 export interface Trial extends PlanRun, RunEnd, SeededPlan {
   readonly client: ClientName;
-  /** With `watchesCluster`. */
+  /** With `watchesCluster`, like `callSites`. */
   readonly cluster?: readonly ClusterEvent[];
+  readonly callSites?: readonly CallSite[];
   readonly remarks: readonly Remark[];
 }
 
@@ -163,6 +165,7 @@ async function runOnce(
   let history: History | undefined;
   let cluster: Trial['cluster'];
   let remarks: Remarks;
+  const callSites = settings.watchesCluster ? new CallSites() : undefined;
   try {
     const made = await runPlan(
       {
@@ -200,6 +203,7 @@ async function runOnce(
               stores,
               uncaught,
               remarks,
+              callSites,
               rounds,
               isKnownFailure: settings.isKnownFailure,
               fail,
@@ -219,7 +223,8 @@ async function runOnce(
         powerCutTakes: 'everything',
       },
     );
-    return { ...made, ...end!, client, cluster, remarks: remarks!.list, plan, seed: settings.seed };
+    const told = { cluster, callSites: callSites?.list, remarks: remarks!.list };
+    return { ...made, ...end!, ...told, client, plan, seed: settings.seed };
   } catch (error) {
     if (history !== undefined) settings.onError?.(history);
     if (failure !== undefined || !(error instanceof SimRunError)) throw failure ?? error;

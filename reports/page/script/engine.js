@@ -16,11 +16,14 @@ const engine = (() => {
     for (const [path, length] of JSON.parse(new TextDecoder().decode(all.subarray(0, at))))
       files[path] = all.subarray(at, (at += length));
     const { 'engine.js': script, 'view.js': view, ...others } = files;
-    return { url: URL.createObjectURL(new Blob([script], { type: 'text/javascript' })), files: others, view };
+    const url = URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
+    return { url, script, files: others, view };
   }
 
   return {
     isAvailable: packed !== null,
+    /** The worker's script and its files, for the editor's sandbox. */
+    parts: () => (unpacked ??= unpack()),
     /** Returns the exports of the view bundle. */
     async view() {
       const { view } = await (unpacked ??= unpack());

@@ -1,5 +1,5 @@
-// Progress on the study paths. A stop is a question, an exercise, the course, or a step without a link. What is done is
-// stored by id, so it applies to both languages and to every path that has the stop.
+// Progress on the study paths. A stop is a question, an exercise, a practice task, the course, or a step without a link.
+// What is done is stored by id, so it applies to both languages and to every path that has the stop.
 (() => {
   const doneIds = () => new Set((storage.get('done') ?? '').split(' '));
   const stopsOf = (path) =>
@@ -20,7 +20,7 @@
   /** While a path is chosen, its navigation replaces the order of the guide. */
   function showNavigation(view) {
     const path = document.getElementById(anchorOf(storage.get('path'), view.lang));
-    const isStudied = path?.matches('.study-path') && view.matches('.question, .exercise, .course');
+    const isStudied = path?.matches('.study-path') && view.matches('.question, .exercise, .course, [data-mode=practice]');
     const current = document.querySelector('.path-turn');
     if (!isStudied || current?.parentElement !== view) current?.remove();
     if (!isStudied) return;
@@ -57,6 +57,8 @@
       proceed.href = `#${firstOpen(stops)?.address ?? path.id}`;
       document.querySelector(`.paths [href="#${path.id}"] b`).textContent = count ? `✓ ${status.textContent}` : '';
     }
+    for (const link of document.querySelectorAll('.tasks li a'))
+      link.classList.toggle('done', done.has(idOf(link.hash.slice(1))));
     const view = document.querySelector('.view.on');
     if (view) showNavigation(view);
   }
@@ -64,6 +66,10 @@
   document.addEventListener('change', ({ target }) => {
     if (!target.dataset.stop) return;
     mark([target.dataset.stop], target.checked);
+    showProgress();
+  });
+  document.addEventListener('solved', ({ target }) => {
+    mark([idOf(target.id)], true);
     showProgress();
   });
   // The links change only when the next section is shown, so that this click still follows the old one.

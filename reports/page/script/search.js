@@ -166,7 +166,7 @@
   }
 
   document.addEventListener('keydown', (event) => {
-    if (event.key !== '/' || event.target.closest('input')) return;
+    if (event.key !== '/' || event.target.closest('input, [contenteditable]')) return;
     document.querySelector(`.bar[lang=${language()}] input`)?.focus();
     event.preventDefault();
   });

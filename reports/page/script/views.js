@@ -11,6 +11,7 @@ const storage = {
       return null; // A page that was opened from a file may have no storage.
     }
   },
+  /** Returns whether the value will survive a reload. */
   set(name, value) {
     try {
       localStorage.setItem(`mqlab-${name}`, value);
@@ -18,6 +19,7 @@ const storage = {
     } catch {
       unsaved.set(name, value);
     }
+    return !unsaved.has(name);
   },
 };
 

@@ -28,10 +28,14 @@ export class Program {
   readonly sources: Sources;
   readonly #files = new Map<string, { readonly source: string } & Partial<Compiled>>();
 
-  /** @param path Absolute. */
-  constructor(path: string) {
+  /**
+   * @param path Absolute.
+   * @param text Stands for the content of that file.
+   */
+  constructor(path: string, text?: string) {
     this.path = path;
-    this.sources = new Sources((each) => this.#compile(each), isStarterPath(path) ? process.cwd() : undefined);
+    const compile = (each: string): Factory => this.#compile(each, each === path ? text : undefined);
+    this.sources = new Sources(compile, isStarterPath(path) ? process.cwd() : undefined);
   }
 
   /** The lines of a function as the user wrote them, without the two that only open and close a block body. */
@@ -52,8 +56,15 @@ export class Program {
     return undefined;
   }
 
-  #compile(path: string): Factory {
-    const text = readText('Lab file', shown(path), 'schema').replace(/\r\n?/g, '\n');
+  /** The same, for the lab file alone. */
+  lineIn(error: unknown): number | undefined {
+    for (const [{ path }, line] of this.sources.framesOf(error))
+      if (path === this.path) return this.#files.get(path)!.lineOf!(line);
+    return undefined;
+  }
+
+  #compile(path: string, given = readText('Lab file', shown(path), 'schema')): Factory {
+    const text = given.replace(/\r\n?/g, '\n');
     this.#files.set(path, { source: text });
     const [isJson, isTypeScript] = [path.endsWith('.json'), /\.[cm]?ts$/.test(path)];
     const source = isJson ? `module.exports = ${text}` : text;

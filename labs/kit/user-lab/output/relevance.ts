@@ -35,6 +35,8 @@ export interface Step {
   readonly type: OperationType | ClusterEvent['type'] | Remark['type'] | 'throws' | 'block';
   readonly call?: CompleteCall;
   readonly event?: ClusterEvent;
+  /** The line of a step that is no call. `step-lines.ts` finds the others. */
+  readonly line?: number;
   /** The process that it removes from a group, against its will. */
   readonly member?: string;
   /** A fault of one connection. */

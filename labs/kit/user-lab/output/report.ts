@@ -1,7 +1,7 @@
 /** The Markdown report of a user's lab, and the timelines of its failures. Pure. */
 import { basename } from 'node:path';
 import type { TimelineEvent } from '@mqlab/reports/chart-spec.ts';
-import { drawChart } from '@mqlab/reports/charts/draw.ts';
+import { drawTimeline } from '@mqlab/reports/charts/timeline.ts';
 import { diffBlock } from '@mqlab/reports/code-diff.ts';
 import { markdownCode, markdownFence, markdownText } from '@mqlab/reports/escape.ts';
 import { withMark } from '@mqlab/reports/generated-files.ts';
@@ -27,33 +27,38 @@ export function reportPaths(
 /** @param commands The command of this run, followed by those to try next. */
 export function reportFiles(
   result: UserLabResult,
-  [command, ...next]: readonly string[],
+  commands: readonly string[],
   language: Language,
 ): Map<string, string> {
+  const { setup } = result;
+  const { report, timelines } = reportPaths(setup, language);
+  const charts = failuresOf(result).map((failure) => {
+    const { side, shown } = failure;
+    const title = storyHeading(setup, failure, language).slice(0, -1);
+    const timeline = timelineOf(shortStory(shown, language), detailOf(setup, failure, language));
+    return [timelines[side]!, drawTimeline({ type: 'timeline', title, source: shown.version, ...timeline })] as const;
+  });
+  return new Map([...charts, [report, withMark(reportText(result, commands, language, timelines))]]);
+}
+
+/** @param timelines Their paths. Without them, the report needs no other file. */
+export function reportText(
+  result: UserLabResult,
+  [command, ...next]: readonly string[],
+  language: Language,
+  timelines?: Readonly<Record<Side, string>>,
+): string {
   const words = USER_LAB_WORDS[language];
   const { setup } = result;
-  const paths = reportPaths(setup, language);
-  const files = new Map<string, string>();
-  const stories = failuresOf(result).flatMap((failure) => {
-    const { side, shown, replay } = failure;
-    const title = storyHeading(setup, failure, language).slice(0, -1);
-    const steps = shortStory(shown, language);
-    const detail = detailOf(setup, failure, language);
-    const { processes, events } = timelineOf(steps, detail);
-    files.set(
-      paths.timelines[side]!,
-      drawChart(side, { type: 'timeline', title, source: shown.version, processes, events }),
-    );
-    return [
-      `## ${title}`,
-      markdownFence(storyLines(steps).join('\n'), 'text'),
-      `**${markdownText(detail)}**`,
-      markdownText(words.legend),
-      `![${words.timeline}](<${encodeURIComponent(basename(paths.timelines[side]!))}>)`,
-      words.replay,
-      markdownFence(replay, 'sh'),
-    ];
-  });
+  const stories = failuresOf(result).flatMap((failure) => [
+    `## ${storyHeading(setup, failure, language).slice(0, -1)}`,
+    markdownFence(storyLines(shortStory(failure.shown, language)).join('\n'), 'text'),
+    `**${markdownText(detailOf(setup, failure, language))}**`,
+    markdownText(words.legend),
+    ...(timelines ? [`![${words.timeline}](<${encodeURIComponent(basename(timelines[failure.side]!))}>)`] : []),
+    words.replay,
+    markdownFence(failure.replay, 'sh'),
+  ]);
   const [bug, fix] = differingCode(setup);
   const blocks = [
     `# ${markdownText(result.title)}`,
@@ -78,7 +83,7 @@ export function reportFiles(
     `## ${words.next}`,
     markdownFence(next.join('\n'), 'sh'),
   ];
-  return files.set(paths.report, withMark(`${blocks.join('\n\n')}\n`));
+  return `${blocks.join('\n\n')}\n`;
 }
 
 export function timelineOf(steps: readonly Step[], finding: string): { processes: string[]; events: TimelineEvent[] } {

@@ -21,6 +21,7 @@ export function strictly<Calls extends object>(process: UserProcess, calls: Call
         process.instance.refuse(
           `${name}: expected ${count === 0 ? 'no' : `at most ${count}`} argument${count === 1 ? '' : 's'}, got ${given.length}`,
         );
+      process.run.callSites?.add(process, name, given);
       return method(...given);
     });
   }

@@ -16,6 +16,7 @@ import { errorText, Instance } from '../file/program.ts';
 import type { Role } from '../file/roles.ts';
 import type { UserPlan } from '../plan.ts';
 import type { Activity } from './activity.ts';
+import type { CallSites } from './call-sites.ts';
 import type { IdleTime } from './idle-time.ts';
 import { type RemarkData, type Remarks, SHOWN_WAIT_MS } from './remarks.ts';
 import type { Stores } from './stores/stores.ts';
@@ -41,6 +42,7 @@ export interface Run extends RunContext {
   readonly stores: Stores;
   readonly uncaught: Uncaught;
   readonly remarks: Remarks;
+  readonly callSites?: CallSites;
   /** If set, the run ends by `fastForward`, with this many rounds. */
   readonly rounds?: number;
   /** See `TrialSettings`. */

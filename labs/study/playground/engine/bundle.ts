@@ -13,6 +13,7 @@ import { gzip } from 'node:zlib';
 import { readManifest } from '@mqlab/bench/common/measure/release.ts';
 import { packageFolder } from '@mqlab/bench/common/programs/package-folder.ts';
 import { standIns } from '@mqlab/core/ports/browser/stand-ins.ts';
+import { SCRIPT_MARK } from '@mqlab/reports/generated-files.ts';
 import { loadPlayground } from '@mqlab/reports/page/playground-html.ts';
 import { rolldown } from 'rolldown';
 import { bundleView } from '../../../kit/bundle-view.ts';
@@ -23,7 +24,7 @@ const TOP = resolve(import.meta.dirname, '../../../..');
 const OWN_FILES = ['labs/package.json', 'reports/package.json', 'labs/study/questions/text.phrases.md'];
 const LAB_FILE = /^labs\/catalog\/[^/]+\/(lab|variants|parameters|variants\/[^/]+)\.ts$/;
 const RUNS_LAB_FILES = /\/kit\/(node-runtime|user-lab)\//;
-const OF_NODE = /^node:(vm|util|async_hooks|console|stream)$|\/(fence|text-file)\.ts$/;
+const OF_NODE = /^node:(vm|util|async_hooks|child_process|console|module|stream)$|\/(fence|text-file)\.ts$/;
 const NODE_FOR_LABS = join(import.meta.dirname, 'node-for-labs.ts');
 /** The slash tells the package from Node's module. */
 const EVENTS = createRequire(import.meta.url).resolve('events/');
@@ -54,6 +55,15 @@ export async function bundleEngine(modules = new Set<string>()): Promise<Buffer>
   ];
   const head = JSON.stringify(files.map(([path, bytes]) => [path, bytes.length]));
   return promisify(gzip)(Buffer.concat([Buffer.from(`${head}\n`), ...files.map(([, bytes]) => bytes)]), { level: 9 });
+}
+
+/** The script of the lab editor, with its style sheet. It is a file beside the page, which loads it on demand. */
+export async function bundleEditor(modules = new Set<string>()): Promise<Buffer> {
+  const directory = join(TOP, 'labs/study/editor/page');
+  const style = JSON.stringify(readFileSync(join(directory, 'editor.css'), 'utf8'));
+  return Buffer.from(`${SCRIPT_MARK}
+document.head.appendChild(document.createElement('style')).textContent = ${style};
+${await bundleView(join(directory, 'editor-page.tsx'), modules, 'mqlabEditor')}`);
 }
 
 async function bundleScript(modules: Set<string>): Promise<string> {

@@ -1,14 +1,41 @@
 /**
  * What the runtime of a lab file uses of Node.js, for a browser. `bundle.ts` puts it in the place of those modules.
  *
- * The page runs only the catalog's files, which import no package. So nothing here has to detect real I/O.
+ * A lab in the page imports no package. Nothing here detects real I/O, because the editor's sandbox allows none.
  */
+import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { PAGE_LACKS } from '../../editor/protocol.ts';
 
-export const compileFunction = (code: string, names: readonly string[]): unknown => new Function(...names, code);
+const DEPTH_MAX = 3;
+// biome-ignore lint/security/noGlobalEval: `new Function` would add lines, and a stack must have those of the file
+const evaluate = globalThis.eval;
 
-export const inspect = (value: unknown): string => JSON.stringify(value) ?? String(value);
-export const isDeepStrictEqual = (a: unknown, b: unknown): boolean => inspect(a) === inspect(b);
+export function compileFunction(code: string, names: readonly string[], { filename = '' } = {}): unknown {
+  return evaluate(`(function (${names}) {${code}\n})\n//# sourceURL=${filename}`);
+}
+
+export const isBuiltin = (name: string): boolean => /^(node:)?(events|timers(\/promises)?)$/.test(name);
+export function createRequire(): unknown {
+  const refuse = (name: string): never => {
+    throw new Error(`${PAGE_LACKS}${name}`);
+  };
+  return Object.assign((name: string) => (name === 'node:events' ? EventEmitter : refuse(name)), { resolve: refuse });
+}
+export const SourceMap = undefined;
+/** Without Node's own parser, a syntax error has the line and the message of acorn. */
+export const spawnSync = (): object => ({});
+
+export function inspect(value: unknown, depth = 0): string {
+  if (typeof value === 'string') return `'${value}'`;
+  if (typeof value !== 'object' || value === null || value instanceof Error) return String(value);
+  if (depth === DEPTH_MAX) return '…';
+  const inner = (each: unknown): string => inspect(each, depth + 1);
+  if (Symbol.iterator in value) return `[ ${Array.from(value as Iterable<unknown>, inner).join(', ')} ]`;
+  const fields = Object.entries(value).map(([name, each]) => `${name}: ${inner(each)}`);
+  return `{ ${fields.join(', ')} }`;
+}
+export const isDeepStrictEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 export const promisify = Object.assign(() => {}, { custom: Symbol('custom') });
 
 export const createHook = (): object => ({ enable() {}, disable() {} });
@@ -16,11 +43,26 @@ export class AsyncLocalStorage {
   disable(): void {}
 }
 
-/** A story does not show what a program prints. */
-export class Console {}
-for (const name of ['log', 'info', 'warn', 'error', 'debug']) Reflect.set(Console.prototype, name, () => {});
-export class Writable {}
+export class Writable {
+  readonly write: (text: string) => void;
+
+  constructor({ write }: { readonly write: (text: string, encoding: string, done: () => void) => void }) {
+    this.write = (text) => write(text, 'utf8', () => {});
+  }
+}
 export class Duplex {}
+
+export class Console {
+  readonly output: Writable;
+
+  constructor(output: Writable) {
+    this.output = output;
+  }
+}
+for (const name of ['log', 'info', 'warn', 'error', 'debug', 'dir', 'table'])
+  Reflect.set(Console.prototype, name, function (this: Console, ...given: unknown[]) {
+    this.output.write(given.map((each) => (typeof each === 'string' ? each : inspect(each))).join(' '));
+  });
 
 export const fence = () => (): void => {};
 export const readText = (_: string, path: string): string => readFileSync(`/${path.replace(/^\//, '')}`, 'utf8');

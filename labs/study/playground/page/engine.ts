@@ -4,6 +4,10 @@ export type Engine = {
     program: string,
     handlers: { readonly onMessage: (response: Response) => void; readonly onError: (message: string) => void },
   ): Promise<RunningProgram<Request>>;
+  parts(): Promise<{ readonly script: Uint8Array; readonly files: Readonly<Record<string, Uint8Array>> }>;
 };
+
+/** The page's local storage. `set` returns whether the value will survive a reload. */
+export type PageStorage = { get(name: string): string | null; set(name: string, value: string): boolean };
 
 export type RunningProgram<Request> = { post(request: Request): void; end(): void };

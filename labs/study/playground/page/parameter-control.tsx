@@ -1,9 +1,10 @@
-/** A slider and a text field for a declared parameter. The field accepts what `--set` accepts. */
+/** A menu, or a slider and a text field, for a declared parameter. The field accepts what `--set` accepts. */
+import { attempt } from '@mqlab/core/support/errors.ts';
 import { UsageError } from '@mqlab/core/support/usage-error.ts';
 import { LanguageContext } from '@mqlab/reports/cluster-view/language-context.ts';
 import type { JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
-import { type NumberParameter, textIn } from '../../../kit/parameters/parameter.ts';
+import { type NumberParameter, type Parameter, textIn } from '../../../kit/parameters/parameter.ts';
 import { parseValue, valueText } from '../../../kit/parameters/values.ts';
 import { useExperimentWords } from './experiment-words.ts';
 
@@ -19,23 +20,48 @@ function stopsOf({ unit, min, max, default: usual = min }: NumberParameter): num
   return [...new Set([min, usual, max, ...inner])].sort((a, b) => a - b);
 }
 
-interface Props {
+interface Props<Declared extends Parameter> {
   readonly id: string;
   readonly name: string;
-  readonly parameter: NumberParameter;
+  readonly parameter: Declared;
   /** As after `--set NAME=`. Undefined if it is not set. */
   readonly text?: string;
   readonly onChange: (text: string | undefined) => void;
 }
 
-export function ParameterControl({ id, name, parameter, text, onChange }: Props): JSX.Element {
+export function ParameterControl({ parameter, ...props }: Props<Parameter>): JSX.Element {
+  const words = useExperimentWords();
+  const { id, name, text, onChange } = props;
+  if (!('choices' in parameter)) return <NumberControl parameter={parameter} {...props} />;
+  return (
+    <div class="parameter">
+      <label for={id}>{name}</label>
+      <select
+        id={id}
+        class="wide"
+        value={text ?? parameter.default ?? ''}
+        aria-describedby={`${id}.about`}
+        onChange={({ currentTarget }) => onChange(currentTarget.value || undefined)}
+      >
+        {parameter.default === undefined && <option value="">{words.unset}</option>}
+        {parameter.choices.map((choice) => (
+          <option key={choice}>{choice}</option>
+        ))}
+      </select>
+      <small id={`${id}.about`}>{textIn(words.language, parameter.about)}</small>
+    </div>
+  );
+}
+
+function NumberControl({ id, name, parameter, text, onChange }: Props<NumberParameter>): JSX.Element {
   const words = useExperimentWords();
   const language = useContext(LanguageContext);
   const [draft, setDraft] = useState<{ readonly text: string; readonly isInvalid: boolean }>();
   const print = (value: number): string => valueText(parameter, value);
   const parse = (typed: string): number => Number(parseValue(name, parameter, typed));
-  const value = text === undefined ? parameter.default : parse(text);
-  const shown = value === undefined ? '' : print(value);
+  // An edit of the lab can put a value out of range. Its run then says so.
+  const value = text === undefined ? parameter.default : attempt(() => parse(text));
+  const shown = value === undefined ? (text ?? '') : print(value);
   const stops = stopsOf(parameter);
   const type = (typed: string): void => {
     try {

@@ -1,0 +1,66 @@
+/** The buttons that copy a link and download the file or its report. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Engine } from '../../playground/page/engine.ts';
+import { encodeDraft } from './link.ts';
+import type { Draft } from '../protocol.ts';
+import { type Failure, type LabDocument, practiceOf } from './document.ts';
+import { FailureView } from './result-view.tsx';
+import { useWords } from './words.ts';
+
+function download(name: string, text: string): void {
+  const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly engine: Engine }): JSX.Element {
+  const words = useWords();
+  const [shown, show] = useState<{ draft: Draft; notes?: string[]; link?: string; failure?: Failure }>();
+  const { draft, last } = lab;
+  const share = async (shared: Draft): Promise<void> => {
+    const encoded = await encodeDraft(shared);
+    if (encoded === undefined) return show({ draft, notes: [words.tooLarge] });
+    const link = new URL(`#${words.language === 'en' ? '' : 'zh.'}shared=${encoded}`, location.href).href;
+    // A page without TLS has no clipboard.
+    const copied = await navigator.clipboard?.writeText(link).then(() => words.copied).catch(() => {});
+    const isLocal = location.protocol === 'file:' || /^(localhost|127\.0\.0\.1)$/.test(location.hostname);
+    const notes = [copied || words.notCopied, ...(shared.task ? [words.ofPractice] : []), ...(isLocal ? [words.ofFile] : [])];
+    show({ draft, link, notes });
+  };
+  const sharePractice = async (): Promise<void> => {
+    const practice = await practiceOf(engine, draft);
+    if ('start' in practice) await share({ name: draft.name, code: practice.start, given: {}, task: draft.code });
+    else show({ draft, failure: practice });
+  };
+  const downloadReport = (): void => {
+    if (last?.report === undefined) show({ draft, notes: [words.noReport] });
+    else download(`${draft.name}${words.language === 'en' ? '' : '.zh'}.md`, last.report.markdown[words.language]);
+  };
+  const { notes = [], link, failure } = shown?.draft === draft ? shown : {};
+  return (
+    <div class="sharing">
+      <p class="buttons">
+        <button type="button" data-action="share" onClick={() => share({ ...draft, token: lab.token })}>
+          {words.share}
+        </button>
+        {draft.task === undefined && (
+          <button type="button" data-action="share-practice" onClick={sharePractice}>
+            {words.sharePractice}
+          </button>
+        )}
+        <button type="button" data-action="download" onClick={() => download(`${draft.name}.ts`, draft.code)}>
+          {words.download}
+        </button>
+        <button type="button" data-action="report" onClick={downloadReport}>
+          {words.downloadReport}
+        </button>
+      </p>
+      <p class="note" role="status">
+        {notes.join(' ')}
+      </p>
+      {link && <input readOnly value={link} aria-label={words.link} onFocus={(event) => event.currentTarget.select()} />}
+      {failure && <FailureView failure={failure} />}
+    </div>
+  );
+}

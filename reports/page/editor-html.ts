@@ -1,0 +1,122 @@
+/**
+ * Renders the static part of the lab editor: two sections per lab, one for a shared link, and the links to them.
+ * `script/editor.js` loads the editor, which is in `labs/study/editor/`.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CATALOG_DIRECTORY } from '../content.ts';
+import { escapeXml } from '../escape.ts';
+import type { Language } from '../language/languages.ts';
+import { defineWords } from '../language/vocabulary.ts';
+import { wordsOf } from '../language/words.ts';
+import { questionsOf } from '../render-summary.ts';
+import { lessonOf, textsOf, translationsOf } from '../study/lesson-file.ts';
+import { labsOf, type Question } from '../study/load-questions.ts';
+import { anchor, blocksHtml, viewLink } from './inline-markdown.ts';
+
+/** Beside the page. */
+export const EDITOR_FILE = 'mqlab-editor.js';
+
+const editorWords = defineWords({
+  en: {
+    run: 'Run it yourself',
+    practice: 'Practice',
+    repair: 'Practice: repair the bug',
+    lesson: 'Lesson',
+    shared: 'A shared lab',
+    lead: "Change the code, and run it. mqlab's broker runs in this page, with simulated time, network and disks.",
+    list: 'Repair a bug in the page',
+    listLead: 'Each task is a short program with a bug. Edit it until no fault breaks it. You need to install nothing.',
+    loading: 'Loading the editor…',
+    missing: `The editor did not load. It needs the file ${EDITOR_FILE} beside this page.`,
+  },
+  zh: {
+    run: '自己运行',
+    practice: '练习',
+    repair: '练习：修好这个 bug',
+    lesson: '实验讲解',
+    shared: '别人分享的实验',
+    lead: '修改代码，然后运行。mqlab 的 broker 就在这个页面里，时间、网络和磁盘都是模拟的。',
+    list: '在页面里修 bug',
+    listLead: '每道题是一段带 bug 的小程序。修改它，直到任何故障都不能让它出错。不需要安装任何东西。',
+    loading: '正在加载编辑器…',
+    missing: `编辑器没有加载成功。这个页面的同一目录下需要有 ${EDITOR_FILE}。`,
+  },
+});
+
+let sources: ReadonlyMap<string, string> | undefined;
+
+/** The file of each lab that has a bug and a fix. */
+function editableLabs(): ReadonlyMap<string, string> {
+  sources ??= new Map(
+    readdirSync(CATALOG_DIRECTORY)
+      .sort()
+      .map((lab) => [lab, join(CATALOG_DIRECTORY, lab, 'lab.ts')] as const)
+      .flatMap(([lab, path]) => (existsSync(path) ? [[lab, readFileSync(path, 'utf8')] as const] : []))
+      .filter(([lab, source]) => source.includes('defineLab(') && lessonOf(lab) !== undefined),
+  );
+  return sources;
+}
+
+const titleOf = (lab: string, language: Language): string => lessonOf(lab)![language].title;
+
+/** Empty if the lab has no bug and fix. */
+export function editorLinks(lab: string, language: Language, label = ''): string {
+  if (!editableLabs().has(lab)) return '';
+  const { run, repair } = editorWords(language);
+  const link = (mode: string, text: string): string =>
+    `<a class="button" href="#${anchor(`${mode}.${lab}`, language)}">${text}</a>`;
+  return `<p class="scripted to-editor">${link('run', run)} ${link('practice', repair)} <small>${escapeXml(label)}</small></p>`;
+}
+
+/** The links to the question's own lab, and to those whose lessons lead to it. */
+export function editorLinksOf(question: Question, all: readonly Question[], language: Language): string {
+  const labs = labsOf(question).filter((lab, at) => at === 0 || questionsOf(lab, all)[0] === question);
+  return labs.map((lab) => editorLinks(lab, language, lessonOf(lab)?.[language].title)).join('');
+}
+
+/** The practice tasks on the front page. */
+export function practiceListHtml(language: Language): string {
+  const words = editorWords(language);
+  const items = [...editableLabs().keys()].map(
+    (lab) => `<li>${viewLink(`practice.${lab}`, titleOf(lab, language), language)}</li>`,
+  );
+  return `<section class="exercises tasks scripted" id="${anchor('tasks', language)}"><h2>${words.list}</h2>
+<p>${words.listLead}</p>
+<ul>${items.join('')}</ul>
+</section>`;
+}
+
+export function editorSectionsHtml(language: Language): string {
+  const words = editorWords(language);
+  const section = (id: string, data: string, links: readonly string[], title: string, body: string): string =>
+    `<section class="view lab-editor scripted" id="${anchor(id, language)}" lang="${language}"${data}>
+<p class="crumb">${[viewLink('questions', wordsOf(language).allQuestions, language), ...links].join(' · ')}</p>
+<h1 tabindex="-1">${escapeXml(title)}</h1>${body}<div class="place"></div></section>`;
+  const ofLabs = [...editableLabs()].flatMap(([lab, source]) => {
+    const [task = '', ...hint] = textsOf(lessonOf(lab)![language], 'practice').map((text) => blocksHtml(text, language));
+    const labels = Object.fromEntries(
+      translationsOf(lab, language).filter(([text, own]) => text !== own && source.includes(`about: '${text}'`)),
+    );
+    const lesson = viewLink(`report.${lab}`, words.lesson, language);
+    const title = (kind: string): string => words.labeled(kind, titleOf(lab, language));
+    return [
+      section(
+        `run.${lab}`,
+        ` data-mode="run" data-lab="${lab}" data-labels="${escapeXml(JSON.stringify(labels))}"`,
+        [lesson, viewLink(`practice.${lab}`, words.repair, language)],
+        title(words.run),
+        `<p class="lead">${words.lead}</p>`,
+      ),
+      section(
+        `practice.${lab}`,
+        ` data-mode="practice" data-lab="${lab}"`,
+        [viewLink('tasks', words.list, language), lesson],
+        title(words.practice),
+        `<div class="lead">${task}</div><template>${hint.join('')}</template>`,
+      ),
+    ];
+  });
+  const notes = `<template id="${anchor('editor-notes', language)}"><p class="note">${words.loading}</p><p role="alert">${words.missing}</p></template>`;
+  return [...ofLabs, section('shared', '', [], words.shared, ''), notes].join('\n');
+}
