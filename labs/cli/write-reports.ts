@@ -27,7 +27,15 @@ export async function checkReportDirectory(out: string, reports: readonly string
     ...languages.flatMap((language) => [reportFile(name, language), evidenceFile(name, language)]),
     `data/${name}.json`,
   ]);
-  checkReportPaths(out, ['index.html', EDITOR_FILE, 'index.md', 'claims.md', 'terms.md', 'study-guide.md', ...ofReports]);
+  checkReportPaths(out, [
+    'index.html',
+    EDITOR_FILE,
+    'index.md',
+    'claims.md',
+    'terms.md',
+    'study-guide.md',
+    ...ofReports,
+  ]);
 }
 
 export const openReport: ReportWriter = async (out, report) => {

@@ -94,7 +94,9 @@ export function editorSectionsHtml(language: Language): string {
 <p class="crumb">${[viewLink('questions', wordsOf(language).allQuestions, language), ...links].join(' · ')}</p>
 <h1 tabindex="-1">${escapeXml(title)}</h1>${body}<div class="place"></div></section>`;
   const ofLabs = [...editableLabs()].flatMap(([lab, source]) => {
-    const [task = '', ...hint] = textsOf(lessonOf(lab)![language], 'practice').map((text) => blocksHtml(text, language));
+    const [task = '', ...hint] = textsOf(lessonOf(lab)![language], 'practice').map((text) =>
+      blocksHtml(text, language),
+    );
     const labels = Object.fromEntries(
       translationsOf(lab, language).filter(([text, own]) => text !== own && source.includes(`about: '${text}'`)),
     );

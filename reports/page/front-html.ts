@@ -85,7 +85,12 @@ ${trapHtml(trap, language)}</li>`;
 const reportOf = (run: LabRunData, language: Language): string => reportAnchor(run.lab, reportLanguage(run, language));
 
 /** The links to everything that is not a question. Without a report, the last one leads to how to get one. */
-function shortcutsHtml(latest: LabRunData | undefined, language: Language, isPlayed: boolean, isEdited: boolean): string {
+function shortcutsHtml(
+  latest: LabRunData | undefined,
+  language: Language,
+  isPlayed: boolean,
+  isEdited: boolean,
+): string {
   const { shortcuts, latestReport, latestRun, labeled } = wordsOf(language);
   const link = (target: string, name: string, about: string, className: string): string =>
     `<a class="${className}" href="#${target}"><strong>${escapeXml(name)}</strong> <small>${escapeXml(about)}</small></a>`;

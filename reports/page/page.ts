@@ -99,7 +99,11 @@ function withControls({ html, headings }: Fragment, { run, language = 'en' }: Pa
 }
 
 /** Without JavaScript, a report is collapsed until the reader opens it. */
-function reportHtml(document: PageDocument, { charts, language, questions, engine, editor }: Page, home: string): string {
+function reportHtml(
+  document: PageDocument,
+  { charts, language, questions, engine, editor }: Page,
+  home: string,
+): string {
   const fragment = renderFragment(document, charts);
   const links = editor && document.run ? editorLinks(document.run.lab, document.language ?? 'en') : '';
   const html = (engine === undefined ? fragment.html : withControls(fragment, document)).replace('</h2>', `$&${links}`);

@@ -59,7 +59,9 @@ export function questionHtml(question: Question, sources: Sources, place: Questi
   const tryIt =
     place.isPlayed === true
       ? (place.isEdited ? editorLinksOf(question, sources.questions, language) : '') +
-        experimentLink(sources) + playLink(question.id, language) + plannerLink(question.id, language)
+        experimentLink(sources) +
+        playLink(question.id, language) +
+        plannerLink(question.id, language)
       : '';
   return `<article class="view question" id="${anchor(question.id, language)}" lang="${language}" data-key="${question.id}"${termsData(listIn(text, 'terms'))} data-search="${escapeXml(searchWords(question))}">
 <p class="crumb"><a href="#${anchor('questions', language)}">${escapeXml(words.allQuestions)}</a></p>

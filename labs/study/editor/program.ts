@@ -33,6 +33,11 @@ import { clipped, problemOf, verdictMessage } from './responses.ts';
 /** It throws if the request has been canceled. */
 type Post = (response: Response) => void;
 
+const OF_PRACTICE = {
+  en: '\nThe page used the faults and checks of a practice task. These commands use only those in the file, so their result can differ.\n',
+  zh: '\n页面判题用的是练习题的故障和检查项。这些命令只用文件里写的那些，所以结果可能不同。\n',
+};
+
 class Canceled extends Error {}
 
 export function start({ post }: Pick<ProgramContext<Response & { readonly id: number }>, 'post'>): Receive<Request> {
@@ -128,7 +133,11 @@ class Session {
   async brokenRun(): Promise<{ side: Side; faults: string; output: string[] } | undefined> {
     if (this.#broken === undefined) return undefined;
     const [side, run] = this.#broken;
-    return { side, faults: run.plan.faults.map(({ kind }) => kind).join(', '), output: await this.#outputOf(side, run) };
+    return {
+      side,
+      faults: run.plan.faults.map(({ kind }) => kind).join(', '),
+      output: await this.#outputOf(side, run),
+    };
   }
 
   async #show(result: SideResult, isOtherRun?: boolean): Promise<void> {
@@ -148,10 +157,11 @@ class Session {
       `${rest.isReplay ? '' : `${set.join('')} --target sim`}${flags}`,
       ...['', ' --profile full'].map((flag) => set.join('') + flag),
     ].map((each) => this.#command(each));
+    const remark = this.#draft.task === undefined ? undefined : OF_PRACTICE;
     this.#post({
       kind: 'report',
       closing: perLanguage((language) => closingLines(result, language).slice(0, LINES_MAX).map(clipped)),
-      markdown: perLanguage((language) => reportText(result, commands, language)),
+      markdown: perLanguage((language) => reportText(result, commands, language) + (remark?.[language] ?? '')),
     });
   }
 

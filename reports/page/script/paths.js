@@ -20,7 +20,8 @@
   /** While a path is chosen, its navigation replaces the order of the guide. */
   function showNavigation(view) {
     const path = document.getElementById(anchorOf(storage.get('path'), view.lang));
-    const isStudied = path?.matches('.study-path') && view.matches('.question, .exercise, .course, [data-mode=practice]');
+    const isStudied =
+      path?.matches('.study-path') && view.matches('.question, .exercise, .course, [data-mode=practice]');
     const current = document.querySelector('.path-turn');
     if (!isStudied || current?.parentElement !== view) current?.remove();
     if (!isStudied) return;

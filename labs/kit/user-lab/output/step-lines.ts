@@ -18,7 +18,7 @@ export function lineOf(step: Step, sites: readonly CallSite[]): number | undefin
   if (line !== undefined || text.startsWith('auto-commit')) return line;
   const earlier = sites.filter((site) => site.process === process && site.position <= (call?.start ?? position + 0.5));
   const [, methods] = METHODS.find(([pattern]) => pattern.test(`${type} ${text}`)) ?? [];
-  const named = /^(?:\w+\.)?(\w+)/.exec(text)?.[1]!.toLowerCase();
+  const named = /^(?:\w+\.)?(\w+)/.exec(text)?.[1]?.toLowerCase();
   const isNamed = ({ method }: CallSite): boolean => [named, type].includes(method.toLowerCase());
   let candidates = earlier.filter(methods === undefined ? isNamed : ({ method }) => methods.test(method));
   if (type === 'store' && candidates.length === 0)

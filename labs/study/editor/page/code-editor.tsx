@@ -73,7 +73,8 @@ export function CodeEditor(props: Props): JSX.Element {
   }, []);
   useLayoutEffect(() => {
     const { doc } = view.current!.state;
-    if (doc.toString() !== props.code) view.current!.dispatch({ changes: { from: 0, to: doc.length, insert: props.code } });
+    if (doc.toString() !== props.code)
+      view.current!.dispatch({ changes: { from: 0, to: doc.length, insert: props.code } });
   }, [props.code]);
   useLayoutEffect(() => {
     const editor = view.current!;

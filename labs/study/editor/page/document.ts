@@ -53,7 +53,8 @@ export class LabDocument {
     this.origin = origin;
     this.#sandbox = sandbox;
     this.#storage = storage;
-    const { sawSolution = false, ...edits } = attempt(() => v.parse(STORED, JSON.parse(storage.get(origin.key)!))) ?? {};
+    const { sawSolution = false, ...edits } =
+      attempt(() => v.parse(STORED, JSON.parse(storage.get(origin.key)!))) ?? {};
     this.sawSolution = sawSolution;
     this.draft = { ...origin.draft, ...edits };
     // It also warms the worker. The saved edits may not compile.

@@ -4,9 +4,9 @@ import { withoutMarks } from '@mqlab/reports/code-excerpt.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { type JSX, render } from 'preact';
 import type { Engine, PageStorage } from '../../playground/page/engine.ts';
-import { decodeDraft } from './link.ts';
 import { type Failure, LabDocument, type Origin, practiceOf } from './document.ts';
 import { LabView } from './lab-view.tsx';
+import { decodeDraft } from './link.ts';
 import { FailureView } from './result-view.tsx';
 import { Sandbox } from './sandbox.ts';
 import { useWords } from './words.ts';
@@ -25,7 +25,11 @@ async function originOf({ dataset }: HTMLElement, payload: string, engine: Engin
     return typeof draft === 'string' ? draft : { key: `edit.shared.${payload.slice(-16)}`, draft, isForeign: true };
   }
   const { files } = await engine.parts();
-  const draft = { name, code: withoutMarks(new TextDecoder().decode(files[`/labs/catalog/${name}/lab.ts`])), given: {} };
+  const draft = {
+    name,
+    code: withoutMarks(new TextDecoder().decode(files[`/labs/catalog/${name}/lab.ts`])),
+    given: {},
+  };
   const origin = { key: `edit.${mode}.${name}`, draft, isForeign: false };
   if (mode === 'run') return origin;
   const practice = await practiceOf(engine, draft);
@@ -74,7 +78,12 @@ export async function showEditor(section: HTMLElement | null, engine: Engine, st
   render(
     <LanguageContext.Provider value={section.lang as Language}>
       {lab instanceof LabDocument ? (
-        <LabView {...{ lab, engine }} id={section.id} labels={JSON.parse(labels)} hint={section.querySelector('template')} />
+        <LabView
+          {...{ lab, engine }}
+          id={section.id}
+          labels={JSON.parse(labels)}
+          hint={section.querySelector('template')}
+        />
       ) : (
         <Refused refusal={lab} />
       )}

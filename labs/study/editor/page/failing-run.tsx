@@ -70,7 +70,9 @@ function Diagram({ steps, selecting }: Pick<Props, 'steps'> & { readonly selecti
         return (
           // The story has the same steps for the keyboard.
           <button key={at} type="button" tabIndex={-1} title={label} {...selecting(at)}>
-            <span style={{ marginLeft: percent(Math.min(left + (width === 0 ? 0 : 0.5), lanes.length / 2)) }}>{label}</span>
+            <span style={{ marginLeft: percent(Math.min(left + (width === 0 ? 0 : 0.5), lanes.length / 2)) }}>
+              {label}
+            </span>
             <i class={width === 0 ? 'dot' : link === 'to-kafka' ? 'left' : 'right'} style={place} />
           </button>
         );

@@ -34,7 +34,11 @@ export function LabView(props: Props): JSX.Element {
   const run = (): void => lab.run('search');
   return (
     <>
-      {origin.isForeign && <p class="lead">{draft.task === undefined ? '' : words.foreignTask} {words.foreign}</p>}
+      {origin.isForeign && (
+        <p class="lead">
+          {draft.task === undefined ? '' : words.foreignTask} {words.foreign}
+        </p>
+      )}
       <div class="run-bar">
         <button type="button" class="primary" data-action="run" onClick={run}>
           {words.run}
@@ -54,8 +58,20 @@ export function LabView(props: Props): JSX.Element {
       </div>
       <div class="workbench">
         <div class="source">
-          <CodeEditor code={draft.code} label={words.code} mark={mark} onChange={(code) => lab.edit({ code })} onRun={run} />
-          {lab.isSaved ? <p class="note">{words.keys}</p> : <p role="alert" class="bad">{words.unsaved}</p>}
+          <CodeEditor
+            code={draft.code}
+            label={words.code}
+            mark={mark}
+            onChange={(code) => lab.edit({ code })}
+            onRun={run}
+          />
+          {lab.isSaved ? (
+            <p class="note">{words.keys}</p>
+          ) : (
+            <p role="alert" class="bad">
+              {words.unsaved}
+            </p>
+          )}
         </div>
         <div class="outcome">
           {failure && <FailureView failure={failure} onMark={setMark} />}
@@ -120,7 +136,7 @@ function Help({ lab, engine, hint }: Props): JSX.Element {
   return (
     <div class="help">
       <p class="note">{words.graded}</p>
-      {/* biome-ignore lint/security/noDangerouslySetInnerHtml: it is the page's own markup */}
+      {/* The hint is the page's own markup. */}
       <div role="status" dangerouslySetInnerHTML={{ __html: (hasHint && hint?.innerHTML) || '' }} />
       <button type="button" data-action="help" onClick={next}>
         {hasHint ? words.solution : words.hint}

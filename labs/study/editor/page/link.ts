@@ -23,7 +23,9 @@ export async function encodeDraft(draft: Draft): Promise<string | undefined> {
 export async function decodeDraft(encoded: string): Promise<Draft | Refusal> {
   if (encoded.length > LINK_CHARACTERS_MAX) return 'oversized';
   try {
-    const bytes = Uint8Array.from(atob(encoded.replaceAll('-', '+').replaceAll('_', '/')), (each) => each.charCodeAt(0));
+    const bytes = Uint8Array.from(atob(encoded.replaceAll('-', '+').replaceAll('_', '/')), (each) =>
+      each.charCodeAt(0),
+    );
     const json = new TextDecoder().decode(await through(bytes, new DecompressionStream('deflate')));
     const { success, output, issues } = v.safeParse(DRAFT, JSON.parse(json));
     return success ? output : issues.some(({ type }) => type === 'max_length') ? 'oversized' : 'damaged';

@@ -92,7 +92,7 @@ function VerdictView({ run, verdict: result, onMark }: Marking & { run: Run; ver
       {isOtherRun && <p class="half">{words.otherRun}</p>}
       {steps.length > 0 && <FailingRun {...{ steps, code, onMark }} />}
       <Output lines={output} />
-      {verdict === 'fail' && (
+      {verdict === 'fail' && task === undefined && (
         <details>
           <summary>{words.command}</summary>
           <p>{words.replayLead}</p>

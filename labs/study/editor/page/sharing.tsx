@@ -2,9 +2,9 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Engine } from '../../playground/page/engine.ts';
-import { encodeDraft } from './link.ts';
 import type { Draft } from '../protocol.ts';
 import { type Failure, type LabDocument, practiceOf } from './document.ts';
+import { encodeDraft } from './link.ts';
 import { FailureView } from './result-view.tsx';
 import { useWords } from './words.ts';
 
@@ -23,9 +23,16 @@ export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly e
     if (encoded === undefined) return show({ draft, notes: [words.tooLarge] });
     const link = new URL(`#${words.language === 'en' ? '' : 'zh.'}shared=${encoded}`, location.href).href;
     // A page without TLS has no clipboard.
-    const copied = await navigator.clipboard?.writeText(link).then(() => words.copied).catch(() => {});
+    const copied = await navigator.clipboard
+      ?.writeText(link)
+      .then(() => words.copied)
+      .catch(() => {});
     const isLocal = location.protocol === 'file:' || /^(localhost|127\.0\.0\.1)$/.test(location.hostname);
-    const notes = [copied || words.notCopied, ...(shared.task ? [words.ofPractice] : []), ...(isLocal ? [words.ofFile] : [])];
+    const notes = [
+      copied || words.notCopied,
+      ...(shared.task ? [words.ofPractice] : []),
+      ...(isLocal ? [words.ofFile] : []),
+    ];
     show({ draft, link, notes });
   };
   const sharePractice = async (): Promise<void> => {
@@ -59,7 +66,9 @@ export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly e
       <p class="note" role="status">
         {notes.join(' ')}
       </p>
-      {link && <input readOnly value={link} aria-label={words.link} onFocus={(event) => event.currentTarget.select()} />}
+      {link && (
+        <input readOnly value={link} aria-label={words.link} onFocus={(event) => event.currentTarget.select()} />
+      )}
       {failure && <FailureView failure={failure} />}
     </div>
   );

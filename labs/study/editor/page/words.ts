@@ -1,8 +1,8 @@
 /** The strings of the editor. Verdicts and stories come from the kit. */
 import { wordsHook } from '@mqlab/reports/cluster-view/language-context.ts';
 import { defineWords } from '@mqlab/reports/language/vocabulary.ts';
-import { LINK_CHARACTERS_MAX } from './link.ts';
 import { CODE_CHARACTERS_MAX } from '../protocol.ts';
+import { LINK_CHARACTERS_MAX } from './link.ts';
 import { SILENT_SECONDS_MAX } from './sandbox.ts';
 
 const [LINK_MAX, CODE_MAX] = [LINK_CHARACTERS_MAX, CODE_CHARACTERS_MAX].map((count) => count.toLocaleString('en'));
@@ -26,7 +26,8 @@ const en = {
   yourCode: 'your code',
   verdicts: { pass: '✔ PASS', fail: '✘ FAIL', inconclusive: '? INCONCLUSIVE' },
   story: 'The smallest failing run. Select a step to mark its line. Times are simulated.',
-  legend: 'p1 is a producer, c1 a consumer, b1 a broker and r1 a record. orders-0@2 is a topic, a partition and an offset. APPLIED is an effect, such as a payment.',
+  legend:
+    'p1 is a producer, c1 a consumer, b1 a broker and r1 a record. orders-0@2 is a topic, a partition and an offset. APPLIED is an effect, such as a payment.',
   diagram: 'Sequence diagram',
   store: 'store',
   line: (line: number) => `line ${line}`,
@@ -35,17 +36,21 @@ const en = {
   coverage: 'What the search covered',
   command: 'Replay it on the command line',
   replayLead: 'Download the file, and run:',
-  otherRun: 'This is not the run that the link recorded: the code or the release of mqlab differs. Press Run to search again.',
+  otherRun:
+    'This is not the run that the link recorded: the code or the release of mqlab differs. Press Run to search again.',
   problems: {
     syntax: (message: string) => message,
-    import: (name: string) => `The page cannot load "${name}". Here, a lab can import only mqlab, node:events and node:timers. Download the file, and run it with npx mqlab lab run FILE.`,
+    import: (name: string) =>
+      `The page cannot load "${name}". Here, a lab can import only mqlab, node:events and node:timers. Download the file, and run it with npx mqlab lab run FILE.`,
     loop: () => 'Endless loop: the code ran for 3 s without awaiting the consumer, producer, store or clock.',
     other: (message: string) => message,
-    silent: () => `One simulated run took more than ${SILENT_SECONDS_MAX} s, and was stopped. Look for a slow regular expression or SQL statement.`,
+    silent: () =>
+      `One simulated run took more than ${SILENT_SECONDS_MAX} s, and was stopped. Look for a slow regular expression or SQL statement.`,
     broken: (message: string) => `The simulator was stopped after an unexpected message. ${message}`,
     large: () => `A file in the page can have at most ${CODE_MAX} characters.`,
   },
-  inRun: (side: string, faults: string) => `This happened in ${side}, ${faults ? `with the faults: ${faults}` : 'without any fault'}.`,
+  inRun: (side: string, faults: string) =>
+    `This happened in ${side}, ${faults ? `with the faults: ${faults}` : 'without any fault'}.`,
   share: 'Copy link',
   sharePractice: 'Copy practice link',
   download: 'Download file',
@@ -61,14 +66,16 @@ const en = {
     damaged: 'This link is damaged or incomplete. Ask its sender for a new one, and copy all of it.',
     oversized: `This link is too large. A link can have ${LINK_MAX} characters, and its file ${CODE_MAX}. Ask its sender for the file.`,
   },
-  foreign: 'This code comes from a link, and runs only when you start it. It then runs in a sandbox, without access to the network or to your data.',
+  foreign:
+    'This code comes from a link, and runs only when you start it. It then runs in a sandbox, without access to the network or to your data.',
   foreignTask: 'Repair the program until no fault breaks it.',
   hint: 'Show a hint',
   solution: 'Show the solution',
   solutionTitle: 'The solution',
   solved: 'Solved. The task is marked as done.',
   passed: 'Solved.',
-  solvedWithHelp: 'It passes. You have seen the solution, so the task is not marked as done. Start over to try without it.',
+  solvedWithHelp:
+    'It passes. You have seen the solution, so the task is not marked as done. Start over to try without it.',
   graded: 'The records, faults and checks of the task apply, even if you change them in the file.',
 };
 
@@ -91,7 +98,8 @@ const zh: typeof en = {
   yourCode: '你的代码',
   verdicts: { pass: '✔ 通过', fail: '✘ 失败', inconclusive: '? 无法判定' },
   story: '下面是最小的失败过程。选中一步，可以标出对应的代码行。时间是模拟时间。',
-  legend: 'p1 是生产者，c1 是消费者，b1 是 broker，r1 是一条消息。orders-0@2 依次是 topic、分区和 offset。APPLIED 表示业务操作已生效，比如一次扣款。',
+  legend:
+    'p1 是生产者，c1 是消费者，b1 是 broker，r1 是一条消息。orders-0@2 依次是 topic、分区和 offset。APPLIED 表示业务操作已生效，比如一次扣款。',
   diagram: '时序图',
   store: '存储',
   line: (line) => `第 ${line} 行`,
@@ -103,7 +111,8 @@ const zh: typeof en = {
   otherRun: '这不是链接里记录的那次运行：代码或 mqlab 的版本变了。点击“运行”重新搜索。',
   problems: {
     syntax: (message) => `语法错误：${message.replace(/^SyntaxError: /, '')}`,
-    import: (name) => `页面无法加载“${name}”。在页面里，实验只能导入 mqlab、node:events 和 node:timers。请下载文件，用 npx mqlab lab run FILE 运行。`,
+    import: (name) =>
+      `页面无法加载“${name}”。在页面里，实验只能导入 mqlab、node:events 和 node:timers。请下载文件，用 npx mqlab lab run FILE 运行。`,
     loop: () => '死循环：代码运行了 3 秒，一直没有 await consumer、producer、store 或 clock。',
     other: (message) => `运行出错：${message}`,
     silent: () => `一次模拟运行超过了 ${SILENT_SECONDS_MAX} 秒，已被终止。请检查有没有很慢的正则表达式或 SQL 语句。`,
