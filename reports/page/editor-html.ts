@@ -69,10 +69,14 @@ export function editorLinks(lab: string, language: Language, label = ''): string
   return `<p class="scripted to-editor">${link('run', run)} ${link('practice', repair)} <small>${escapeXml(label)}</small></p>`;
 }
 
+const firstQuestions = new WeakMap<readonly Question[], ReadonlyMap<Question | undefined, readonly string[]>>();
+
 /** The links to the question's own lab, and to those whose lessons lead to it. */
 export function editorLinksOf(question: Question, all: readonly Question[], language: Language): string {
-  const labs = labsOf(question).filter((lab, at) => at === 0 || questionsOf(lab, all)[0] === question);
-  return labs.map((lab) => editorLinks(lab, language, lessonOf(lab)?.[language].title)).join('');
+  if (!firstQuestions.has(all))
+    firstQuestions.set(all, Map.groupBy(editableLabs().keys(), (lab) => questionsOf(lab, all)[0]));
+  const labs = new Set([...labsOf(question).slice(0, 1), ...(firstQuestions.get(all)!.get(question) ?? [])]);
+  return [...labs].map((lab) => editorLinks(lab, language, lessonOf(lab)?.[language].title)).join('');
 }
 
 /** The practice tasks on the front page. */

@@ -14,20 +14,19 @@ import type { LabParameters } from '../../kit/parameters/parameter.ts';
 import { parseValues, valueTexts } from '../../kit/parameters/values.ts';
 import { definitionOf, type Setup, setupOf } from '../../kit/user-lab/file/definition.ts';
 import { Program } from '../../kit/user-lab/file/program.ts';
-import type { Side } from '../../kit/user-lab/file/variants.ts';
 import { judgeLab, RUNS } from '../../kit/user-lab/judge.ts';
 import { reportText } from '../../kit/user-lab/output/report.ts';
 import { closingLines, type UserLabResult } from '../../kit/user-lab/output/result.ts';
 import { tokenOfTrial } from '../../kit/user-lab/output/token.ts';
-import { planShape, type SeededPlan } from '../../kit/user-lab/plan.ts';
+import { planShape } from '../../kit/user-lab/plan.ts';
 import { replaySide } from '../../kit/user-lab/repeat.ts';
-import { inThisThread, type TrialRunner } from '../../kit/user-lab/search/task.ts';
+import { inThisThread, type TrialRunner, type TrialTask } from '../../kit/user-lab/search/task.ts';
 import type { SideResult } from '../../kit/user-lab/search/verdict.ts';
-import { runTrial } from '../../kit/user-lab/trial.ts';
+import type { TrialSettings } from '../../kit/user-lab/trial.ts';
 import type { ProgramContext, Receive } from '../playground/engine/program.ts';
 import { gradingSetup } from '../practice/grading.ts';
 import { practiceOf } from '../practice/task.ts';
-import { type Draft, LINES_MAX, type Request, type Response } from './protocol.ts';
+import { type Draft, LINES_MAX, type Problem, type Request, type Response } from './protocol.ts';
 import { clipped, problemOf, verdictMessage } from './responses.ts';
 
 /** It throws if the request has been canceled. */
@@ -66,7 +65,7 @@ async function answer(kind: Request['kind'], draft: Draft, post: Post): Promise<
     if (kind === 'search') await session.search();
     if (kind === 'replay') await session.replay();
   } catch (error) {
-    if (!(error instanceof Canceled)) post({ ...problemOf(error, draft), run: await session?.brokenRun() });
+    if (!(error instanceof Canceled)) post({ ...problemOf(error, draft), run: session?.brokenRun });
   }
 }
 
@@ -79,7 +78,10 @@ class Session {
   readonly #values: ReturnType<typeof parseValues>;
   readonly #setup: Setup;
   readonly #results: UserLabResult['results'][number][] = [];
-  #broken: readonly [Side, SeededPlan] | undefined;
+  /** Of the latest run. */
+  #output: string[] = [];
+  /** The run that has ended with an error. */
+  brokenRun: Problem['run'];
 
   constructor(draft: Draft, post: Post) {
     this.#draft = draft;
@@ -104,19 +106,24 @@ class Session {
     const plain = inThisThread(this.#setup);
     const skipped: UserLabResult['skipped'][number][] = [];
     let progress = { side: '', done: 0, of: 0 };
-    const announced =
-      <Task, Result>(run: (task: Task) => Promise<Result>) =>
-      async (task: Task): Promise<Result> => {
+    const outputs = new WeakMap<object, string[]>();
+    const watched =
+      <Result extends object>(run: (task: TrialTask) => Promise<Result>) =>
+      async (task: TrialTask): Promise<Result> => {
         this.#post({ kind: 'progress', ...progress });
-        return run(task);
+        const made = await run(this.#logging(task));
+        outputs.set(made, this.#output);
+        return made;
       };
-    const runner: TrialRunner = { threads: 0, summary: announced(plain.summary), whole: announced(plain.whole) };
+    const runner: TrialRunner = { threads: 0, summary: watched(plain.summary), whole: watched(plain.whole) };
     await judgeLab(this.#setup, {
       ...{ seed, runs: RUNS.quick, runner, targets: [] },
       onSearch: (side, done, of) => void (progress = { side, done, of }),
-      onResult: (result) => this.#show(result),
+      onResult: (result) => this.#show(result, outputs.get(result.shown)!),
       onSkipped: (each) => skipped.push(each),
-      onError: (side, run) => void (this.#broken = [side, run]),
+      onError: (side, { plan }) => {
+        this.brokenRun = { side, faults: plan.faults.map(({ kind }) => kind).join(', '), output: this.#output };
+      },
     });
     this.#report({ skipped }, seed === SEED_DEFAULT ? '' : ` --seed ${seed}`);
   }
@@ -125,27 +132,16 @@ class Session {
     const { scenario, plan, seed, history = '' } = parseReplayToken(this.#draft.token!);
     if (!this.#setup.sides.includes(scenario) || !v.is(planShape, plan))
       throw new ReplayTokenError('it is not a run of this lab');
-    const result = await replaySide(this.#setup, scenario, plan, { target: 'sim', seed });
-    await this.#show(result, !result.shown.historyHash.startsWith(history));
+    const result = await replaySide(this.#setup, scenario, plan, this.#logging({ target: 'sim', seed } as const));
+    this.#show(result, this.#output, !result.shown.historyHash.startsWith(history));
     this.#report({ skipped: [], isReplay: true }, ` --replay ${this.#draft.token}`);
   }
 
-  async brokenRun(): Promise<{ side: Side; faults: string; output: string[] } | undefined> {
-    if (this.#broken === undefined) return undefined;
-    const [side, run] = this.#broken;
-    return {
-      side,
-      faults: run.plan.faults.map(({ kind }) => kind).join(', '),
-      output: await this.#outputOf(side, run),
-    };
-  }
-
-  async #show(result: SideResult, isOtherRun?: boolean): Promise<void> {
+  #show(result: SideResult, output: string[], isOtherRun?: boolean): void {
     const { side, shown } = result;
     const circumstances = { lab: this.#file, target: 'sim', input: '', parameters: this.#values } as const;
     const token = tokenOfTrial(this.#setup.applications[side]!, shown, circumstances);
     this.#results.push({ ...result, replay: this.#command(` --replay ${token}`) });
-    const output = await this.#outputOf(side, shown);
     this.#post({ ...verdictMessage(this.#setup, result), token, output, isOtherRun });
   }
 
@@ -169,12 +165,10 @@ class Session {
     return `npx mqlab lab run ${this.#file}${flags}`;
   }
 
-  /** A search discards what its runs print, so this repeats one. */
-  async #outputOf(side: Side, { plan, seed }: SeededPlan): Promise<string[]> {
+  /** Starts a new output for a run. */
+  #logging<Task extends object>(task: Task): Task & Pick<TrialSettings, 'log'> {
     const lines: string[] = [];
-    const log = (line: string): unknown => lines.length < LINES_MAX && lines.push(clipped(line));
-    if (/\bconsole\b/.test(this.#draft.code))
-      await runTrial(this.#setup, side, plan, { target: 'sim', seed, isHasty: true, log }).catch(() => {});
-    return lines;
+    this.#output = lines;
+    return { ...task, log: (line) => void (lines.length < LINES_MAX && lines.push(clipped(line))) };
   }
 }

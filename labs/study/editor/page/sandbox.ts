@@ -77,7 +77,7 @@ export class Sandbox {
   }
 
   #start(): { readonly port: Promise<MessagePort>; readonly end: () => void } {
-    const frame = Object.assign(document.createElement('iframe'), { hidden: true, srcdoc: FRAME });
+    const frame = Object.assign(document.createElement('iframe'), { className: 'sandbox', inert: true, srcdoc: FRAME });
     frame.setAttribute('sandbox', 'allow-scripts');
     const loaded = new Promise((resolve) => frame.addEventListener('load', resolve));
     const { port1, port2 } = new MessageChannel();
