@@ -4,7 +4,7 @@
  *
  * Invariant: before a `setImmediate` callback starts, the previous one's microtasks have run and its unhandled
  * rejections have been reported. `sim/turns.ts` depends on this. Browsers report rejections in a separate task at the
- * end of the queue, so each callback takes two consecutive messages.
+ * end of the queue, so each callback takes two consecutive tasks.
  */
 import { Buffer } from './buffer.ts';
 
@@ -17,18 +17,29 @@ let first = 0;
 const { port1, port2 } = new MessageChannel();
 let isSettled = false;
 
-port1.onmessage = () => {
+/** A task of the scheduler costs half as much as a message. Safari has no scheduler. */
+const scheduler: { postTask(task: Callback, options: object): void } | undefined = Reflect.get(globalThis, 'scheduler');
+const BACKGROUND = { priority: 'background' };
+const queueTurn = (): void => (scheduler ? scheduler.postTask(turn, BACKGROUND) : port2.postMessage(0));
+port1.onmessage = turn;
+
+function turn(): void {
   isSettled = !isSettled;
-  if (isSettled) return port2.postMessage(0);
+  if (isSettled) return queueTurn();
   const callback = waiting[first++];
   if (first === waiting.length) waiting.length = first = 0;
-  else port2.postMessage(0);
-  callback?.();
-};
+  else queueTurn();
+  try {
+    callback?.();
+  } catch (error) {
+    // The scheduler would turn it into a rejection.
+    Reflect.get(globalThis, 'reportError')(error);
+  }
+}
 
 function setImmediate(callback: Callback): void {
   waiting.push(callback);
-  if (waiting.length - first === 1) port2.postMessage(0);
+  if (waiting.length - first === 1) queueTurn();
 }
 
 const listeners = new Set<RejectionListener>();
