@@ -279,7 +279,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
       await activate('[data-action=run]');
       await ended(page);
       expect([await page.innerText('.on .run-status'), await done()]).toEqual(['你的代码：✘ 失败', '']);
-      await activate('.run-steps li:nth-child(2) button');
+      await activate('.run-steps button:has(small:not(:empty))');
       expect(await page.innerText('.on .run-steps code')).toContain('consumer.poll()');
       await activate('[data-action=help]');
       await page.waitForSelector('.on .help [role=status] p');
