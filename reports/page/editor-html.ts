@@ -74,7 +74,10 @@ const firstQuestions = new WeakMap<readonly Question[], ReadonlyMap<Question | u
 /** The links to the question's own lab, and to those whose lessons lead to it. */
 export function editorLinksOf(question: Question, all: readonly Question[], language: Language): string {
   if (!firstQuestions.has(all))
-    firstQuestions.set(all, Map.groupBy(editableLabs().keys(), (lab) => questionsOf(lab, all)[0]));
+    firstQuestions.set(
+      all,
+      Map.groupBy(editableLabs().keys(), (lab) => questionsOf(lab, all)[0]),
+    );
   const labs = new Set([...labsOf(question).slice(0, 1), ...(firstQuestions.get(all)!.get(question) ?? [])]);
   return [...labs].map((lab) => editorLinks(lab, language, lessonOf(lab)?.[language].title)).join('');
 }

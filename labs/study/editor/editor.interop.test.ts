@@ -63,7 +63,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
 
   async function open(url: string, width = 1280) {
     const page = withoutShadowSearch(await browser.newPage({ viewport: { width, height: 844 } }));
-    page.setDefaultTimeout(Number(process.env.TT ?? 150_000));
+    page.setDefaultTimeout(LONG.timeout - 20_000);
     const errors: string[] = [];
     page.on('pageerror', (error) => errors.push(String(error)));
     await page.goto(url);

@@ -47,7 +47,7 @@ export type Request = { readonly id: number } & (
 const about = v.union([text, inBoth(text)]);
 const unit = v.optional(v.picklist(['count', 'number', 'share', 'ms', 'records/s', 'bytes', 'bytes/s']));
 const parameter = v.union([
-  v.object({ about, choices: listOf(text, 1000), default: v.optional(text) }),
+  v.object({ about, choices: v.pipe(listOf(text, 1000), v.readonly()), default: v.optional(text) }),
   v.object({ about, unit, min: amount, max: amount, default: v.optional(amount) }),
 ]);
 

@@ -19,6 +19,9 @@ import {
   type Verdict,
 } from './protocol.ts';
 
+/** The history notes these as calls of the store. */
+const KAFKA_CALL = /^(sendOffsets|addPartitions|deleteRecords|abortTransaction|acknowledge|close|poll)/;
+
 export const clipped = (text: string): string =>
   text.length > TEXT_CHARACTERS_MAX ? `${text.slice(0, TEXT_CHARACTERS_MAX - 1)}…` : text;
 
@@ -42,8 +45,8 @@ function linkOf({ type, text, event, process, call }: Step): ShownStep['link'] {
   if (event !== undefined || /^(b\d+|all|admin|end|coordinator)$/.test(process)) return 'in-kafka';
   if (call?.data.type === 'poll') return call.data.records[0]?.topic === SOURCE ? undefined : 'from-kafka';
   if (type === 'assign' || type === 'revoke') return 'from-kafka';
-  if (['send', 'commit', 'transaction'].includes(type) || text.startsWith('sendOffsets')) return 'to-kafka';
-  return type === 'effect' || (type === 'store' && !/^(accept|close|poll)\b/.test(text)) ? 'to-store' : undefined;
+  if (['send', 'commit', 'transaction'].includes(type) || KAFKA_CALL.test(text)) return 'to-kafka';
+  return type === 'effect' || (type === 'store' && !text.startsWith('accept ')) ? 'to-store' : undefined;
 }
 
 export function problemOf(error: unknown, { name, code }: Draft): Problem {

@@ -9,7 +9,7 @@
 import { attempt } from '@mqlab/core/support/errors.ts';
 import * as v from 'valibot';
 import type { LabParameters } from '../../../kit/parameters/parameter.ts';
-import type { Engine, PageStorage } from '../../playground/page/engine.ts';
+import type { EngineParts, PageStorage } from '../../playground/page/engine.ts';
 import { CODE_CHARACTERS_MAX, DRAFT, type Draft, type Problem, type Response, type Verdict } from '../protocol.ts';
 import { type Ended, Sandbox } from './sandbox.ts';
 
@@ -134,7 +134,7 @@ export const isSame = (a: Edits, b: Edits): boolean =>
   a.code === b.code && a.seed === b.seed && JSON.stringify(a.given) === JSON.stringify(b.given);
 
 /** The start and the solution of a lab file. This only parses it, in a worker of its own, so a search continues. */
-export function practiceOf(engine: Engine, draft: Draft): Promise<Of<'practice'> | Failure> {
+export function practiceOf(engine: EngineParts, draft: Draft): Promise<Of<'practice'> | Failure> {
   const sandbox = new Sandbox(engine);
   return new Promise((resolve) =>
     sandbox.send('practice', draft, (response) => {

@@ -3,7 +3,7 @@ import { LanguageContext } from '@mqlab/reports/cluster-view/language-context.ts
 import { withoutMarks } from '@mqlab/reports/code-excerpt.ts';
 import type { Language } from '@mqlab/reports/language/languages.ts';
 import { type JSX, render } from 'preact';
-import type { Engine, PageStorage } from '../../playground/page/engine.ts';
+import type { EngineParts, PageStorage } from '../../playground/page/engine.ts';
 import { type Failure, LabDocument, type Origin, practiceOf } from './document.ts';
 import { LabView } from './lab-view.tsx';
 import { decodeDraft } from './link.ts';
@@ -17,7 +17,7 @@ type Refusal = Failure | 'damaged' | 'oversized';
 let current: { readonly address: string; readonly lab: Promise<LabDocument | Refusal> } | undefined;
 let place: Element | undefined;
 
-async function originOf({ dataset }: HTMLElement, payload: string, engine: Engine): Promise<Origin | Refusal> {
+async function originOf({ dataset }: HTMLElement, payload: string, engine: EngineParts): Promise<Origin | Refusal> {
   const { lab: name, mode } = dataset;
   if (name === undefined) {
     const draft = await decodeDraft(payload);
@@ -50,7 +50,11 @@ function Refused({ refusal }: { readonly refusal: Refusal }): JSX.Element {
  * @public
  * @param section The editor's section that is shown. Without one, a search stops.
  */
-export async function showEditor(section: HTMLElement | null, engine: Engine, storage: PageStorage): Promise<void> {
+export async function showEditor(
+  section: HTMLElement | null,
+  engine: EngineParts,
+  storage: PageStorage,
+): Promise<void> {
   const ifOpen = (lab: unknown): LabDocument | undefined => (lab instanceof LabDocument ? lab : undefined);
   if (section === null) return ifOpen(await current?.lab)?.stop();
   const { lab: name, mode, labels = '{}' } = section.dataset;

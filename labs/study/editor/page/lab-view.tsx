@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useReducer, useState } from 'preact/hooks';
 import { type Parameter, textIn } from '../../../kit/parameters/parameter.ts';
-import type { Engine } from '../../playground/page/engine.ts';
+import type { EngineParts } from '../../playground/page/engine.ts';
 import { ParameterControl } from '../../playground/page/parameter-control.tsx';
 import { CodeEditor, type Mark } from './code-editor.tsx';
 import { type Failure, isSame, type LabDocument, practiceOf } from './document.ts';
@@ -13,7 +13,7 @@ import { useWords } from './words.ts';
 interface Props {
   readonly id: string;
   readonly lab: LabDocument;
-  readonly engine: Engine;
+  readonly engine: EngineParts;
   /** The translations of the catalog's descriptions of parameters. */
   readonly labels: Readonly<Record<string, string>>;
   /** The page's element with the hint of a task. */

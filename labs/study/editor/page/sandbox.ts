@@ -7,7 +7,7 @@
  * - A worker that falls silent, or sends what `protocol.ts` does not allow, is ended. The next request starts another.
  */
 import * as v from 'valibot';
-import type { Engine } from '../../playground/page/engine.ts';
+import type { EngineParts } from '../../playground/page/engine.ts';
 import { type Draft, RESPONSE, type Request, type Response } from '../protocol.ts';
 
 /** One simulated run usually takes a few hundredths of a second. A loop in the lab's own code ends itself after 3 s. */
@@ -41,7 +41,7 @@ interface Pending {
 }
 
 export class Sandbox {
-  readonly #engine: Engine;
+  readonly #engine: EngineParts;
   #worker: { readonly port: Promise<MessagePort>; readonly end: () => void } | undefined;
   #pending: Pending | undefined;
   /** The requests that the worker has not ended. */
@@ -49,7 +49,7 @@ export class Sandbox {
   #lastId = 0;
   #silentSeconds = 0;
 
-  constructor(engine: Engine) {
+  constructor(engine: EngineParts) {
     this.#engine = engine;
   }
 

@@ -1,7 +1,7 @@
 /** The buttons that copy a link and download the file or its report. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Engine } from '../../playground/page/engine.ts';
+import type { EngineParts } from '../../playground/page/engine.ts';
 import type { Draft } from '../protocol.ts';
 import { type Failure, type LabDocument, practiceOf } from './document.ts';
 import { encodeDraft } from './link.ts';
@@ -14,7 +14,7 @@ function download(name: string, text: string): void {
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }
 
-export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly engine: Engine }): JSX.Element {
+export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly engine: EngineParts }): JSX.Element {
   const words = useWords();
   const [shown, show] = useState<{ draft: Draft; notes?: string[]; link?: string; failure?: Failure }>();
   const { draft, last } = lab;

@@ -4,6 +4,10 @@ export type Engine = {
     program: string,
     handlers: { readonly onMessage: (response: Response) => void; readonly onError: (message: string) => void },
   ): Promise<RunningProgram<Request>>;
+};
+
+/** The same script, for a caller that starts the worker itself. */
+export type EngineParts = {
   parts(): Promise<{ readonly script: Uint8Array; readonly files: Readonly<Record<string, Uint8Array>> }>;
 };
 

@@ -13,14 +13,14 @@ import type { PlaySnapshot } from '../snapshot.ts';
 import { parsePlan } from '../token.ts';
 import content from './content.json' with { type: 'json' };
 import { Controller } from './controller.tsx';
-import type { Engine } from './engine.ts';
+import type { Engine, PageStorage } from './engine.ts';
 import { wordsOf } from './words.ts';
 
 type PlaygroundHost = {
   /** One section per language. */
   readonly sections: readonly HTMLElement[];
   readonly engine: Engine;
-  readonly storage: { get(name: string): string | null; set(name: string, value: string): void };
+  readonly storage: PageStorage;
 };
 
 const DEFAULT_TOKEN = 'play1';
