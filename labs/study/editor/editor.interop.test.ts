@@ -16,18 +16,21 @@ const site = join(directory, 'some/where');
 const FILE = pathToFileURL(join(site, 'index.html')).href;
 const LONG = { timeout: 170_000 };
 
-/** A lab without faults, whose search is short. `body` is on line 7. */
+const APPLY = 'await store.apply(record);';
+/** A lab whose bug is a duplicate, which needs no fault and no long wait. `body` is on line 7. */
 const labWith = (body: string, head = '') => `import { defineLab } from 'mqlab';${head && `\n${head}`}
 export default defineLab({
   records: [{ key: 'a', value: 1 }],
-  checks: ['no-loss'],
+  checks: ['no-loss', 'no-duplicates'],
   async bug({ consumer, store }) {
     while (consumer.running) for (const record of await consumer.poll()) {
       ${body}
+      ${APPLY}${APPLY}
       await consumer.commit(record);
     }
   },
 });`;
+const SOLUTION = labWith('').replace('bug(', 'fix(').replace(APPLY, '');
 const linkOf = (draft: object) =>
   `#shared=${deflateSync(JSON.stringify({ name: 'theirs', given: {}, ...draft })).toString('base64url')}`;
 
@@ -114,7 +117,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
 
   test.each([
     ['dedup', 'ttl=1s', 'await store.apply(order);'],
-    ['delivery', '', 'await consumer.commit('],
+    ['eos', '', 'await producer.send('],
   ])(
     '%s has the verdicts and histories of the command line, and its steps mark their lines',
     LONG,
@@ -136,7 +139,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
           history: each.historyHash,
         })),
       );
-      const step = `button:has-text("${name === 'dedup' ? 'APPLIED' : 'commit orders'}") >> nth=0`;
+      const step = `button:has-text("${name === 'dedup' ? 'APPLIED' : '→ payments'}") >> nth=0`;
       await page.click(`.on .run-diagram ${step}`);
       expect(await page.innerText('.on .cm-marked')).toContain(call);
       const report = await downloaded(page, 'report');
@@ -286,7 +289,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
       await tabTo(page, '.cm-content');
       await page.keyboard.press('ControlOrMeta+a');
-      await page.keyboard.insertText(labWith('await store.apply(record);').replace('bug(', 'fix('));
+      await page.keyboard.insertText(SOLUTION);
       await page.keyboard.press('ControlOrMeta+Enter');
       await page.waitForSelector('.on .run-solved');
       await expect.poll(done).toBe('practice.delivery');
@@ -298,16 +301,15 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
   test('a pass earns no credit after the solution was shown, or in a practice link', LONG, async () => {
     const task = labWith('').replace(
       / {2}async bug.*^ {2}\},\n/ms,
-      (bug) => bug + bug.replace('bug(', 'fix(').replace('await consumer.commit', 'await store.apply(record); $&'),
+      (bug) => bug + bug.replace('bug(', 'fix(').replace(APPLY, '/* the repair */'),
     );
-    const solution = labWith('await store.apply(record);').replace('bug(', 'fix(');
     const { page } = await open(`${FILE}#run.delivery`);
     await type(page, task);
     await press(page, 'share-practice');
     await page.goto(await page.inputValue('.on .sharing input'));
     await page.waitForSelector('#shared.on .cm-content');
-    expect(await page.innerText('.on .cm-content')).not.toContain('apply');
-    await type(page, solution);
+    expect(await page.innerText('.on .cm-content')).not.toContain('the repair');
+    await type(page, SOLUTION);
     await run(page);
     expect(await page.innerText('.on .run-solved')).toBe('Solved.');
     await page.evaluate(`location.hash = 'practice.delivery'`);
@@ -316,7 +318,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
     await press(page, 'help');
     await page.waitForSelector('.on .help .cm-content');
     await page.reload();
-    await type(page, solution);
+    await type(page, SOLUTION);
     await run(page);
     expect(await page.innerText('.on .run-solved')).toContain('not marked as done');
     expect(await page.evaluate(`localStorage.getItem('mqlab-done')`)).toBeNull();

@@ -32,6 +32,7 @@ import { clipped, problemOf, verdictMessage } from './responses.ts';
 /** It throws if the request has been canceled. */
 type Post = (response: Response) => void;
 
+const HEARTBEAT_MS = 1000;
 const OF_PRACTICE = {
   en: '\nThe page used the faults and checks of a practice task. These commands use only those in the file, so their result can differ.\n',
   zh: '\n页面判题用的是练习题的故障和检查项。这些命令只用文件里写的那些，所以结果可能不同。\n',
@@ -50,7 +51,9 @@ export function start({ post }: Pick<ProgramContext<Response & { readonly id: nu
       post({ ...response, id });
     };
     last = last.then(async () => {
+      const heartbeat = setInterval(() => post({ kind: 'alive', id }), HEARTBEAT_MS);
       if (request.kind !== 'stop') await answer(request.kind, request.draft, own).catch(() => {});
+      clearInterval(heartbeat);
       post({ kind: 'end', id });
     });
     return last;

@@ -96,7 +96,8 @@ export const RESPONSE = v.variant('kind', [
     seed: amount,
   }),
   v.object({ kind: v.literal('practice'), start: code, solution: code }),
-  /** The worker is alive. It is sent before each simulated run. */
+  v.object({ kind: v.literal('alive') }),
+  /** It is sent before each simulated run. */
   v.object({ kind: v.literal('progress'), side: text, done: amount, of: amount }),
   verdict,
   v.object({ kind: v.literal('report'), closing: inBoth(listOf(text)), markdown: inBoth(upTo(1_000_000)) }),

@@ -138,6 +138,7 @@ export function practiceOf(engine: EngineParts, draft: Draft): Promise<Of<'pract
   const sandbox = new Sandbox(engine);
   return new Promise((resolve) =>
     sandbox.send('practice', draft, (response) => {
+      if (response.kind === 'alive') return;
       sandbox.close();
       resolve(response as Of<'practice'> | Failure);
     }),

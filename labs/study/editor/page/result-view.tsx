@@ -21,6 +21,7 @@ export function Status({ lab }: { readonly lab: LabDocument }): JSX.Element {
   const outcome = [
     ...(run?.verdicts ?? []).map((each) => words.labeled(nameOf(each.side), words.verdicts[each.verdict])),
     ...(run?.state === 'stopped' ? [words.stopped] : []),
+    ...(run?.failure === undefined ? [] : [words.failed]),
   ];
   return (
     <p class="run-status" data-state={run?.state}>

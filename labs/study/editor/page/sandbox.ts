@@ -10,8 +10,8 @@ import * as v from 'valibot';
 import type { EngineParts } from '../../playground/page/engine.ts';
 import { type Draft, RESPONSE, type Request, type Response } from '../protocol.ts';
 
-/** One simulated run usually takes a few hundredths of a second. A loop in the lab's own code ends itself after 3 s. */
-export const SILENT_SECONDS_MAX = 20;
+/** A loop in the lab's own code ends itself after 3 s, but a regular expression or an SQL statement cannot. */
+export const SILENT_SECONDS_MAX = 15;
 /** How long a request waits for a worker that is still busy with a canceled one. */
 const BUSY_SECONDS_MAX = 2;
 const MESSAGES_MAX = 100_000;
