@@ -9,6 +9,7 @@ import { escapeXml } from '../escape.ts';
 import type { Language } from '../language/languages.ts';
 import { defineWords } from '../language/vocabulary.ts';
 import { wordsOf } from '../language/words.ts';
+import { mainLabsFirst } from '../main-labs.ts';
 import { questionsOf } from '../render-summary.ts';
 import { lessonOf, textsOf, translationsOf } from '../study/lesson-file.ts';
 import { labsOf, type Question } from '../study/load-questions.ts';
@@ -26,7 +27,7 @@ const editorWords = defineWords({
     shared: 'A shared lab',
     lead: "Change the code, and run it. mqlab's broker runs in this page, with simulated time, network and disks.",
     list: 'Repair a bug in the page',
-    listLead: 'Each task is a short program with a bug. Edit it until no fault breaks it. You need to install nothing.',
+    listLead: 'Each task is a short program with a bug. Edit it until no fault breaks it. Start with the first three.',
     loading: 'Loading the editor…',
     missing: `The editor did not load. It needs the file ${EDITOR_FILE} beside this page.`,
   },
@@ -38,7 +39,7 @@ const editorWords = defineWords({
     shared: '别人分享的实验',
     lead: '修改代码，然后运行。mqlab 的 broker 就在这个页面里，时间、网络和磁盘都是模拟的。',
     list: '在页面里修 bug',
-    listLead: '每道题是一段带 bug 的小程序。修改它，直到任何故障都不能让它出错。不需要安装任何东西。',
+    listLead: '每道题是一段带 bug 的小程序。修改它，直到任何故障都不能让它出错。建议先做前三道。',
     loading: '正在加载编辑器…',
     missing: `编辑器没有加载成功。这个页面的同一目录下需要有 ${EDITOR_FILE}。`,
   },
@@ -51,6 +52,7 @@ function editableLabs(): ReadonlyMap<string, string> {
   sources ??= new Map(
     readdirSync(CATALOG_DIRECTORY)
       .sort()
+      .sort(mainLabsFirst)
       .map((lab) => [lab, join(CATALOG_DIRECTORY, lab, 'lab.ts')] as const)
       .flatMap(([lab, path]) => (existsSync(path) ? [[lab, readFileSync(path, 'utf8')] as const] : []))
       .filter(([lab, source]) => source.includes('defineLab(') && lessonOf(lab) !== undefined),

@@ -67,7 +67,7 @@ function isolatedAndBounded({ records, effects: mails, topics, parameters }: Lab
     const dueAt = Math.max(audit.value.startedAt, mailedAt(parameters.capacity));
     if (audit.timestamp > dueAt + 5000) return `Audit had to wait for ${id}, although no queue was full.`;
     if (audit.value.publishedAt < mailedAt(parameters.capacity + 2) - 50)
-      return `Mail’s queue overflowed before ${id}.`;
+      return `publish did not wait for ${id}, although mail was more than ${parameters.capacity} events behind.`;
   }
   return true;
 }

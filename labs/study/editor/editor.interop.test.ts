@@ -108,7 +108,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
     await page.waitForSelector('.report.on');
     expect([seen, page.frames().length]).toEqual([['/some/where/'], 1]);
     await page.click('.on .to-editor a');
-    await page.waitForSelector('.on fieldset');
+    await page.waitForSelector('.on .parameters');
     expect(seen[1]).toMatch(/^\/some\/where\/mqlab-editor\.js\?/);
     const unlinked = await page.evaluate(`[...document.querySelectorAll('.lab-editor[data-lab]')].flatMap(({ id }) =>
       ['.question', '.report'].filter((from) => !document.querySelector(from + ' [href="#' + id + '"]')).map((from) => from + id))`);
@@ -154,6 +154,9 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
 
   test('a mistake gives a message with its line, and the edit survives it and a reload', LONG, async () => {
     const { page, errors } = await open(`${FILE}#run.dedup`);
+    await page.fill('.on [id$=".set.ttl"]', 'banana');
+    await run(page);
+    expect(await page.innerText('.on .run-problem')).toContain('ttl=banana: expected a duration');
     for (const [code, message] of [
       [labWith('const = 1;'), /^✘ Line 7: SyntaxError: /],
       [labWith('await 0; record.value.x.y;'), /^✘ Line 7: TypeError: /],

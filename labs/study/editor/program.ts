@@ -149,13 +149,15 @@ class Session {
   }
 
   #report(rest: Pick<UserLabResult, 'skipped' | 'isReplay'>, flags: string): void {
-    const result = { title: this.#title, setup: this.#setup, results: this.#results, needsReal: false, ...rest };
-    const texts = valueTexts({ name: this.#file, parameters: this.#parameters }, this.#values);
-    const set = Object.entries(texts).map((each) => ` --set ${shellWord(each.join('='))}`);
-    const commands = [
-      `${rest.isReplay ? '' : `${set.join('')} --target sim`}${flags}`,
-      ...['', ' --profile full'].map((flag) => set.join('') + flag),
-    ].map((each) => this.#command(each));
+    const texts = Object.entries(valueTexts({ name: this.#file, parameters: this.#parameters }, this.#values)).map(
+      (each) => each.join('='),
+    );
+    const title = texts.length === 0 ? this.#title : `${this.#title} (${texts.join(', ')})`;
+    const result = { title, setup: this.#setup, results: this.#results, needsReal: false, ...rest };
+    const set = texts.map((each) => ` --set ${shellWord(each)}`).join('');
+    const commands = [rest.isReplay ? flags : `${set} --target sim${flags}`, `${set} --profile full`].map((each) =>
+      this.#command(each),
+    );
     const remark = this.#draft.task === undefined ? undefined : OF_PRACTICE;
     this.#post({
       kind: 'report',

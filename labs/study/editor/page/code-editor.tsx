@@ -69,6 +69,13 @@ export function CodeEditor(props: Props): JSX.Element {
         }),
       ],
     });
+    // The programs come after the parameters and the records.
+    const program = code.search(/^(?: *\/\/.*\n)* {2}(async )?(bug|fix|producer|consumer)\b/m);
+    const { scrollDOM: scroller } = view.current;
+    view.current.requestMeasure({
+      read: (own) => own.lineBlockAt(Math.max(0, program)).top,
+      write: (top) => scroller.scrollTo(0, top - scroller.clientHeight / 3),
+    });
     return () => view.current!.destroy();
   }, []);
   useLayoutEffect(() => {

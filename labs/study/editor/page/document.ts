@@ -66,11 +66,11 @@ export class LabDocument {
     return draft?.task !== undefined && !isReplay && report !== undefined && verdicts[0]?.verdict === 'pass';
   }
 
-  /** The token of the failing run of the present draft. */
+  /** The token of the last failing run of the present draft. A fix that fails matters more than its bug. */
   get token(): string | undefined {
     if (this.last === undefined || !isSame(this.last.draft, this.draft))
       return isSame(this.origin.draft, this.draft) ? this.origin.draft.token : undefined;
-    return this.last.verdicts.find(({ verdict }) => verdict === 'fail')?.token;
+    return this.last.verdicts.findLast(({ verdict }) => verdict === 'fail')?.token;
   }
 
   edit(edits: Partial<Edits>): void {

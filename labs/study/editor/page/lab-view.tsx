@@ -4,6 +4,7 @@ import { useEffect, useLayoutEffect, useReducer, useState } from 'preact/hooks';
 import { type Parameter, textIn } from '../../../kit/parameters/parameter.ts';
 import type { EngineParts } from '../../playground/page/engine.ts';
 import { ParameterControl } from '../../playground/page/parameter-control.tsx';
+import { CALLS } from '../calls.ts';
 import { CodeEditor, type Mark } from './code-editor.tsx';
 import { type Failure, isSame, type LabDocument, practiceOf } from './document.ts';
 import { FailureView, ResultView, Status } from './result-view.tsx';
@@ -36,9 +37,10 @@ export function LabView(props: Props): JSX.Element {
     <>
       {origin.isForeign && (
         <p class="lead">
-          {draft.task === undefined ? '' : words.foreignTask} {words.foreign}
+          <code>{draft.name}.ts</code> {draft.task === undefined ? '' : words.foreignTask} {words.foreign}
         </p>
       )}
+      <Sharing lab={lab} engine={engine} />
       <div class="run-bar">
         <button type="button" class="primary" data-action="run" onClick={run}>
           {words.run}
@@ -74,10 +76,10 @@ export function LabView(props: Props): JSX.Element {
           )}
         </div>
         <div class="outcome">
+          {draft.task === undefined ? <Parameters {...props} /> : <Help {...props} />}
+          <Calls />
           {failure && <FailureView failure={failure} onMark={setMark} />}
           <ResultView key={last} lab={lab} onMark={setMark} />
-          {draft.task === undefined ? <Parameters {...props} /> : <Help {...props} />}
-          <Sharing lab={lab} engine={engine} />
         </div>
       </div>
     </>
@@ -87,7 +89,10 @@ export function LabView(props: Props): JSX.Element {
 function Parameters({ id, lab, labels }: Props): JSX.Element | null {
   const words = useWords();
   const { described, draft } = lab;
-  if (described === undefined) return null;
+  const set = [...Object.entries(draft.given), ...(draft.seed === undefined ? [] : [['seed', draft.seed]])];
+  const title = [words.parameters, ...set.map((each) => each.join('='))].join(' · ');
+  // Only a run tells which parameters a link's code has.
+  if (described === undefined) return set.length === 0 ? null : <p>{title}</p>;
   const control = ([name, declared]: [string, Parameter]): JSX.Element => {
     const about = textIn(words.language, declared.about);
     const parameter = { ...declared, about: Object.hasOwn(labels, about) ? labels[about]! : about };
@@ -96,12 +101,14 @@ function Parameters({ id, lab, labels }: Props): JSX.Element | null {
       lab.edit({ given: text === undefined ? others : { ...others, [name]: text } });
     };
     const text = Object.hasOwn(draft.given, name) ? draft.given[name] : undefined;
-    return <ParameterControl key={name} id={`${id}.set.${name}`} {...{ name, parameter, text, onChange }} />;
+    return (
+      <ParameterControl key={name} id={`${id}.set.${name}`} {...{ name, parameter, text, onChange }} keepsInvalid />
+    );
   };
   const setSeed = (text: string): void => lab.edit({ seed: /^\d{1,9}$/.test(text) ? Number(text) : undefined });
   return (
-    <fieldset>
-      <legend>{words.parameters}</legend>
+    <details open class="parameters">
+      <summary>{title}</summary>
       {Object.entries(described.parameters).map(control)}
       <div class="parameter">
         <label for={`${id}.seed`}>seed</label>
@@ -117,7 +124,24 @@ function Parameters({ id, lab, labels }: Props): JSX.Element | null {
         />
         <small>{words.seed}</small>
       </div>
-    </fieldset>
+    </details>
+  );
+}
+
+function Calls(): JSX.Element {
+  const words = useWords();
+  return (
+    <details class="calls">
+      <summary>{words.calls}</summary>
+      <p>{words.callsLead}</p>
+      {CALLS.map((each) => (
+        <p key={each}>
+          {each.calls.map((call) => [<code key={call}>{call}</code>, ' '])}
+          <br />
+          {each[words.language]}
+        </p>
+      ))}
+    </details>
   );
 }
 
@@ -135,7 +159,6 @@ function Help({ lab, engine, hint }: Props): JSX.Element {
   };
   return (
     <div class="help">
-      <p class="note">{words.graded}</p>
       {/* The hint is the page's own markup. */}
       <div role="status" dangerouslySetInnerHTML={{ __html: (hasHint && hint?.innerHTML) || '' }} />
       <button type="button" data-action="help" onClick={next}>

@@ -12,6 +12,12 @@ interface Marking {
 
 const TONES = { pass: 'good', fail: 'bad', inconclusive: 'half' } as const;
 
+/** Scrolls to the error, or else to the last failure, or else to the first verdict. */
+function showResult(): void {
+  const all = (selector: string): Element[] => [...document.querySelectorAll(`.on .outcome > ${selector}`)];
+  (all('.run-problem')[0] ?? all('[data-verdict=fail]').at(-1) ?? all('.run-verdict')[0])?.scrollIntoView();
+}
+
 /** One line beside the buttons. It has the outcome too, because the result may be below the screen. */
 export function Status({ lab }: { readonly lab: LabDocument }): JSX.Element {
   const words = useWords();
@@ -23,9 +29,15 @@ export function Status({ lab }: { readonly lab: LabDocument }): JSX.Element {
     ...(run?.state === 'stopped' ? [words.stopped] : []),
     ...(run?.failure === undefined ? [] : [words.failed]),
   ];
+  const isOld = outcome.length > 0 && !isSame(run!.draft, draft);
   return (
     <p class="run-status" data-state={run?.state}>
-      <span role="status">{outcome.join(' · ')}</span>
+      <span role="status">{isOld ? words.labeled(words.old, outcome.join(' · ')) : outcome.join(' · ')}</span>
+      {outcome.length > 0 && (
+        <button type="button" aria-label={words.toResult} title={words.toResult} onClick={showResult}>
+          ↓
+        </button>
+      )}
       {run?.state === 'running' && (
         <>
           <progress aria-label={words.run} {...(of > 0 && { value: done, max: of })} />
@@ -57,7 +69,12 @@ export function FailureView({ failure, onMark }: Partial<Marking> & { readonly f
 export function ResultView({ lab, onMark }: Marking & { readonly lab: LabDocument }): JSX.Element {
   const words = useWords();
   const { last: run } = lab;
-  if (run === undefined) return <p class="note">{words.idle}</p>;
+  if (run === undefined)
+    return (
+      <p class="note">
+        {words.idle} {lab.draft.task !== undefined && words.graded}
+      </p>
+    );
   const solved = lab.origin.isForeign ? words.passed : lab.sawSolution ? words.solvedWithHelp : words.solved;
   const closing = run.report?.closing[words.language] ?? [];
   return (
@@ -71,7 +88,7 @@ export function ResultView({ lab, onMark }: Marking & { readonly lab: LabDocumen
       {closing.length > 0 && (
         <details>
           <summary>{words.coverage}</summary>
-          {closing.map((line, at) => (
+          {[...closing, words.flags].map((line, at) => (
             <p key={at}>{line}</p>
           ))}
         </details>

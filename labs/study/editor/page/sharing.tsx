@@ -16,7 +16,13 @@ function download(name: string, text: string): void {
 
 export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly engine: EngineParts }): JSX.Element {
   const words = useWords();
-  const [shown, show] = useState<{ draft: Draft; notes?: string[]; link?: string; failure?: Failure }>();
+  const [shown, show] = useState<{
+    draft: Draft;
+    notes?: string[];
+    wantsReport?: true;
+    link?: string;
+    failure?: Failure;
+  }>();
   const { draft, last } = lab;
   const share = async (shared: Draft): Promise<void> => {
     const encoded = await encodeDraft(shared);
@@ -41,10 +47,10 @@ export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly e
     else show({ draft, failure: practice });
   };
   const downloadReport = (): void => {
-    if (last?.report === undefined) show({ draft, notes: [words.noReport] });
+    if (last?.report === undefined) show({ draft, wantsReport: true });
     else download(`${draft.name}${words.language === 'en' ? '' : '.zh'}.md`, last.report.markdown[words.language]);
   };
-  const { notes = [], link, failure } = shown?.draft === draft ? shown : {};
+  const { notes = [], link, failure, wantsReport } = shown?.draft === draft ? shown : {};
   return (
     <div class="sharing">
       <p class="buttons">
@@ -64,7 +70,7 @@ export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly e
         </button>
       </p>
       <p class="note" role="status">
-        {notes.join(' ')}
+        {wantsReport && last?.report === undefined ? words.noReport : notes.join(' ')}
       </p>
       {link && (
         <input readOnly value={link} aria-label={words.link} onFocus={(event) => event.currentTarget.select()} />

@@ -27,6 +27,8 @@ interface Props<Declared extends Parameter> {
   /** As after `--set NAME=`. Undefined if it is not set. */
   readonly text?: string;
   readonly onChange: (text: string | undefined) => void;
+  /** `onChange` also gets a text that is no value, so that a run can refuse it. */
+  readonly keepsInvalid?: boolean;
 }
 
 export function ParameterControl({ parameter, ...props }: Props<Parameter>): JSX.Element {
@@ -53,15 +55,15 @@ export function ParameterControl({ parameter, ...props }: Props<Parameter>): JSX
   );
 }
 
-function NumberControl({ id, name, parameter, text, onChange }: Props<NumberParameter>): JSX.Element {
+function NumberControl({ id, name, parameter, text, onChange, keepsInvalid }: Props<NumberParameter>): JSX.Element {
   const words = useExperimentWords();
   const language = useContext(LanguageContext);
   const [draft, setDraft] = useState<{ readonly text: string; readonly isInvalid: boolean }>();
   const print = (value: number): string => valueText(parameter, value);
   const parse = (typed: string): number => Number(parseValue(name, parameter, typed));
-  // An edit of the lab can put a value out of range. Its run then says so.
   const value = text === undefined ? parameter.default : attempt(() => parse(text));
   const shown = value === undefined ? (text ?? '') : print(value);
+  const isInvalid = draft?.isInvalid ?? (value === undefined && text !== undefined);
   const stops = stopsOf(parameter);
   const type = (typed: string): void => {
     try {
@@ -69,6 +71,7 @@ function NumberControl({ id, name, parameter, text, onChange }: Props<NumberPara
       setDraft({ text: typed, isInvalid: false });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
+      if (keepsInvalid) onChange(typed);
       setDraft({ text: typed, isInvalid: true });
     }
   };
@@ -91,13 +94,14 @@ function NumberControl({ id, name, parameter, text, onChange }: Props<NumberPara
         autocomplete="off"
         value={draft?.text ?? shown}
         placeholder={shown || words.unset}
-        aria-invalid={draft?.isInvalid}
+        aria-invalid={isInvalid}
+        maxLength={100}
         aria-describedby={`${id}.about`}
         onInput={({ currentTarget }) => type(currentTarget.value)}
         onBlur={() => setDraft(undefined)}
       />
       <small id={`${id}.about`}>{textIn(language, parameter.about)}</small>
-      {draft?.isInvalid && <small role="alert">{words.allowed(print(min), print(max), unit === 'count')}</small>}
+      {isInvalid && <small role="alert">{words.allowed(print(min), print(max), unit === 'count')}</small>}
     </div>
   );
 }
