@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CATALOG_DIRECTORY } from '../content.ts';
 import { escapeXml } from '../escape.ts';
+import { keyOf } from '../language/label.ts';
 import type { Language } from '../language/languages.ts';
 import { defineWords } from '../language/vocabulary.ts';
 import { wordsOf } from '../language/words.ts';
@@ -48,7 +49,7 @@ const editorWords = defineWords({
 let sources: ReadonlyMap<string, string> | undefined;
 
 /** The file of each lab that has a bug and a fix. */
-function editableLabs(): ReadonlyMap<string, string> {
+export function editableLabs(): ReadonlyMap<string, string> {
   sources ??= new Map(
     readdirSync(CATALOG_DIRECTORY)
       .sort()
@@ -58,6 +59,14 @@ function editableLabs(): ReadonlyMap<string, string> {
       .filter(([lab, source]) => source.includes('defineLab(') && lessonOf(lab) !== undefined),
   );
   return sources;
+}
+
+/** For each literal of a lab file that is a sentence, such as the message of a check: the keys of labels that fit it. */
+export function sentencesIn(source: string): RegExp[] {
+  return [...source.matchAll(/(['`])((?:(?!\1).)+\.)\1/g)].map(([, , text]) => {
+    const parts = text!.split(/\$\{.*?\}/).map((part) => RegExp.escape(keyOf(part)));
+    return new RegExp(`^${parts.join('\\S+')}$`);
+  });
 }
 
 const titleOf = (lab: string, language: Language): string => lessonOf(lab)![language].title;
@@ -106,22 +115,24 @@ export function editorSectionsHtml(language: Language): string {
     const [task = '', ...hint] = textsOf(lessonOf(lab)![language], 'practice').map((text) =>
       blocksHtml(text, language),
     );
-    const labels = Object.fromEntries(
-      translationsOf(lab, language).filter(([text, own]) => text !== own && source.includes(`about: '${text}'`)),
+    const sentences = sentencesIn(source);
+    const labels = translationsOf(lab, language).filter(
+      ([text, own]) => text !== own && sentences.some((sentence) => sentence.test(keyOf(text))),
     );
+    const data = ` data-lab="${lab}" data-labels="${escapeXml(JSON.stringify(Object.fromEntries(labels)))}"`;
     const lesson = viewLink(`report.${lab}`, words.lesson, language);
     const title = (kind: string): string => words.labeled(kind, titleOf(lab, language));
     return [
       section(
         `run.${lab}`,
-        ` data-mode="run" data-lab="${lab}" data-labels="${escapeXml(JSON.stringify(labels))}"`,
+        ` data-mode="run"${data}`,
         [lesson, viewLink(`practice.${lab}`, words.repair, language)],
         title(words.run),
         `<p class="lead">${words.lead}</p>`,
       ),
       section(
         `practice.${lab}`,
-        ` data-mode="practice" data-lab="${lab}"`,
+        ` data-mode="practice"${data}`,
         [viewLink('tasks', words.list, language), lesson],
         title(words.practice),
         `<div class="lead">${task}</div><template>${hint.join('')}</template>`,

@@ -2,16 +2,14 @@
  * Translates the text in run data, which is English. Each lab has a dictionary in its `lesson.zh.md`, and a
  * question's `labels` section can add lines such as `- look up, then insert = 先查后插`.
  *
- * In a key, `#` matches any number. In a translation, `#` is the next of those numbers and `{2}` is the second. Numbers,
- * setting names and common units need no translation. Other text without a translation stays English.
+ * Numbers, setting names and common units need no translation. Other text without a translation stays English.
  */
 import type { ChartSpec } from '../chart-spec.ts';
+import { keyOf, type Labels, translated } from '../language/label.ts';
 import { type Bilingual, type Language, perLanguage } from '../language/languages.ts';
 import type { LabRunData, Table } from '../run-data.ts';
 import { pairsOf, type QuestionText } from '../template.ts';
 import { translationsOf } from './lesson-file.ts';
-
-type Labels = ReadonlyMap<string, string>;
 
 /** The properties of charts and tables that hold text for the reader. */
 const wordProperties = new Set([
@@ -125,19 +123,6 @@ function mapped<T>(value: T, change: (text: string) => string, isWord: boolean):
   ) as T;
 }
 
-const number = /\p{Nd}[\p{Nd}.,]*(?<![.,])/gu;
-
-/** Returns the translation, or undefined if there is none. */
-function translated(text: string, labels: Labels): string | undefined {
-  const whole = labels.get(text);
-  if (whole !== undefined) return whole;
-  const numbers = text.match(number) ?? [];
-  let next = 0;
-  return labels
-    .get(text.replace(number, '#'))
-    ?.replace(/#|\{(\d+)\}/g, (_, nth?: string) => numbers[nth === undefined ? next++ : Number(nth) - 1] ?? '');
-}
-
 /** A text of a lab in both languages. */
 export function translate(lab: string, text: string): Bilingual {
   return perLanguage((language) => translated(text, labLabels(lab, language)) ?? text);
@@ -189,7 +174,7 @@ export function missingLabels(spec: ChartSpec | Table, labels: Labels): string[]
     spec,
     (text) => {
       const words = text.trim();
-      if (!isShared(words) && translated(words, labels) === undefined) missing.add(words.replace(number, '#'));
+      if (!isShared(words) && translated(words, labels) === undefined) missing.add(keyOf(words));
       return text;
     },
     false,

@@ -60,7 +60,7 @@ function findingText(setup: Setup, side: Side, { name, values, places, story }: 
   const isOfOutput = name === 'EFFECT-LOSS' ? outputs.length > 0 : places.length > 0;
   const where = name === 'EFFECT-LOSS' ? outputs.join(', ') : places.map(placeText).join(', ');
   const text = isOfOutput ? words.findingsOfOutput[name]?.(values, where) : words.findings[name]?.(values);
-  return (text ?? story).replace(/\s+/g, ' ');
+  return (text ?? words.recorded(story)).replace(/\s+/g, ' ');
 }
 
 /** What the run found, or why it proves nothing. */

@@ -117,6 +117,8 @@ const en = {
     `A record is missing or duplicated in ${topic}, which no check covers. Set "output" of that topic to true or false.`,
   ambiguousRewind:
     'Your client committed an older offset right after a rebalance. Its requests do not show whether that was a seek or a stale commit.',
+  /** A text that a run has recorded in English. */
+  recorded: (text: string) => text,
   stalled: (detail: string) => `The application stalls. ${detail}`,
   held: (runs: number) => `No violation in ${runs} ${runs === 1 ? 'run' : 'runs'}.`,
   sampled: (side: string, tried: number, of: number) =>
@@ -194,6 +196,45 @@ const en = {
 
 const frameZh = (frame = ''): string => frame.replace('request', '请求').replace('response', '响应');
 
+/** The kit's own errors, stalls and findings. They are English in a history, whose hash must not depend on the language. */
+const RECORDED_ZH = (
+  [
+    [/the store is down/, '存储不可用'],
+    [/the store timed out/, '存储调用超时'],
+    [/the send timed out/, '发送超时'],
+    [/the commit timed out/, '提交超时'],
+    [/the connection closed/, '连接已关闭'],
+    [/the process ended before the request arrived/, '请求到达之前，进程已经退出'],
+    [/(\S+) cannot be processed/, '$1 无法处理'],
+    [
+      /The last commit of (\S+) failed \((.*?)\), and it is still busy at (.+?:\d+|\S+)\./,
+      '$1 最近一次提交失败（$2），现在仍在执行 $3。',
+    ],
+    [/(\S+) no longer polls\./, '$1 不再 poll。'],
+    [/It still waits at line (\d+)\./, '它仍在第 $1 行等待。'],
+    [/It hangs in a loop at (.+?:\d+|\S+)\./, '它卡在 $1 的循环里。'],
+    [/It waits for a timer\./, '它在等待定时器。'],
+    [/(\S+) returned\. It must poll in a loop: (.+? \})\./, '$1 已经返回。它必须循环调用 poll：$2。'],
+    [/The committed offset of (\S+) stays at (\S+) of (\d+)\./, '$1 已提交的 offset 停在 $2，而日志末端是 $3。'],
+    [/Every record was applied\./, '所有消息都已处理。'],
+    [/(\S+) was never applied\./, '$1 一直没有被处理。'],
+    [/(\S+) is still in the store\./, '$1 还留在存储里。'],
+    [/The producer never accepts (\S+)\./, '生产者一直没有接受 $1。'],
+    [/No record reaches (\S+) or (\S+)\./, '没有消息写入 $1 或 $2。'],
+    [/No record reaches (\S+)\./, '没有消息写入 $1。'],
+    [/Every record becomes a dead letter\./, '所有消息都成了死信。'],
+    [/(\S+) committed (\S+), but the log end offset is (\d+)\./, '$1 提交了 $2，但日志末端只到 $3。'],
+    [/(\S+) committed (\d+) in (\S+) after (\d+) had been committed\./, '$3 已经提交到 $4，$1 又提交了 $2。'],
+    [/the check returned false\./, '检查函数返回了 false。'],
+  ] as const
+).map(([{ source }, zh]) => [new RegExp(`(?<=^|[.:] |。 |（)${source}(?=$|(?<=\\.) |）)`, 'g'), zh] as const);
+
+/** Leaves the names of Kafka's errors and the user's own texts as they are. */
+function recordedZh(text: string): string {
+  // A reason may be inside a sentence, so the sentences come first.
+  return RECORDED_ZH.reduceRight((result, [english, zh]) => result.replace(english, zh), text).replaceAll('。 ', '。');
+}
+
 export type Words = typeof en;
 
 const zh: Words = {
@@ -237,17 +278,17 @@ const zh: Words = {
   },
   fault: '故障',
   exits: '退出，随后重启',
-  failed: (reason) => `（失败：${reason}）`,
+  failed: (reason) => `（失败：${recordedZh(reason)}）`,
   unanswered: '（没有响应）',
   neverWritten: { ok: '，但消息没有写入日志', info: '（没有发出，或在到达 broker 之前丢失）' },
   neverSent: (id) => `${id} 从未发往 Kafka`,
   inGroup: (group) => `（消费者组 ${group}）`,
   remarks: {
-    lateError: (call, error) => `${call} 已经生效，但调用报错：${error}`,
-    throws: (error) => `抛出 ${error}`,
-    rethrown: (error) => `再次抛出 ${error}`,
-    caught: (error, line) => `在第 ${line} 行捕获异常：${error}`,
-    uncaught: (error) => `没有捕获异常：${error}`,
+    lateError: (call, error) => `${call} 已经生效，但调用报错：${recordedZh(error)}`,
+    throws: (error) => `抛出 ${recordedZh(error)}`,
+    rethrown: (error) => `再次抛出 ${recordedZh(error)}`,
+    caught: (error, line) => `在第 ${line} 行捕获异常：${recordedZh(error)}`,
+    uncaught: (error) => `没有捕获异常：${recordedZh(error)}`,
     unsent: '（没有发出，消息还在进程里）',
     pause: (partitions) => `pause ${partitions}：resume 之前，poll 不再返回其中的消息`,
     resume: (partitions) => `resume ${partitions}`,
@@ -265,7 +306,7 @@ const zh: Words = {
   },
   requested: '（已发出请求）',
   aborted: '（事务已中止）',
-  unknown: (reason) => `（结果未知：${reason}）`,
+  unknown: (reason) => `（结果未知：${recordedZh(reason)}）`,
   acknowledged: (place) => ` 成功${place && `：${place}`}`,
   withoutAcks: '（acks=0，不等待确认）',
   startsAtEnd: (place) => `：没有已提交的 offset，从末尾 ${place} 开始消费（auto.offset.reset）`,
@@ -299,10 +340,11 @@ const zh: Words = {
   },
   ofEffect: (name, finding) => `业务操作 ${name}：${finding}`,
   stillWaits: (limit, detail) =>
-    `应用 ${limit} 没有进展，但仍在等待。${detail} 请把 idleMs 设得比它最长的等待还大。如果它会一直等下去，请在 checks 里加上 'no-stall'。`,
+    `应用 ${limit} 没有进展，但仍在等待。${recordedZh(detail)}请把 idleMs 设得比它最长的等待还大。如果它会一直等下去，请在 checks 里加上 'no-stall'。`,
   unmarked: (topic) => `${topic} 里有消息缺失或重复，但没有检查覆盖它。请把该主题的 "output" 设为 true 或 false。`,
   ambiguousRewind: '客户端在再均衡后立刻提交了较旧的 offset。从请求看不出这是 seek 还是过期的提交。',
-  stalled: (detail) => `消费停滞。${detail}`,
+  recorded: recordedZh,
+  stalled: (detail) => `消费停滞。${recordedZh(detail)}`,
   held: (runs) => `运行 ${runs} 次，未发现问题。`,
   sampled: (side, tried, of) =>
     `${side} 的 ${of} 个单故障计划试了 ${tried} 个，其余只是同一调用或请求在另一条消息或另一次定时器触发时的重复。调大 --runs 可以多试一些。`,

@@ -15,7 +15,7 @@ interface Props {
   readonly id: string;
   readonly lab: LabDocument;
   readonly engine: EngineParts;
-  /** The translations of the catalog's descriptions of parameters. */
+  /** The translations of the catalog's descriptions of parameters and messages of checks. */
   readonly labels: Readonly<Record<string, string>>;
   /** The page's element with the hint of a task. */
   readonly hint: HTMLTemplateElement | null;
@@ -79,7 +79,7 @@ export function LabView(props: Props): JSX.Element {
           {draft.task === undefined ? <Parameters {...props} /> : <Help {...props} />}
           <Calls />
           {failure && <FailureView failure={failure} onMark={setMark} />}
-          <ResultView key={last} lab={lab} onMark={setMark} />
+          <ResultView key={last} lab={lab} labels={props.labels} onMark={setMark} />
         </div>
       </div>
     </>

@@ -1,4 +1,5 @@
 /** The progress and the result of a run. Everything in it comes from the sandbox, and is shown as text. */
+import { translated } from '@mqlab/reports/language/label.ts';
 import type { JSX } from 'preact';
 import type { Verdict } from '../protocol.ts';
 import type { Mark } from './code-editor.tsx';
@@ -66,7 +67,11 @@ export function FailureView({ failure, onMark }: Partial<Marking> & { readonly f
   );
 }
 
-export function ResultView({ lab, onMark }: Marking & { readonly lab: LabDocument }): JSX.Element {
+export function ResultView({
+  lab,
+  labels,
+  onMark,
+}: Marking & { readonly lab: LabDocument; readonly labels: Readonly<Record<string, string>> }): JSX.Element {
   const words = useWords();
   const { last: run } = lab;
   if (run === undefined)
@@ -76,14 +81,20 @@ export function ResultView({ lab, onMark }: Marking & { readonly lab: LabDocumen
       </p>
     );
   const solved = lab.origin.isForeign ? words.passed : lab.sawSolution ? words.solvedWithHelp : words.solved;
-  const closing = run.report?.closing[words.language] ?? [];
+  const translate = (text: string): string => translated(text, new Map(Object.entries(labels))) ?? text;
+  // The message of a second check that fails follows a Chinese colon.
+  const closing = (run.report?.closing[words.language] ?? []).map((line) => line.replace(/(?<=：).+/, translate));
   return (
     <>
       {!isSame(run.draft, lab.draft) && <p class="note half">{words.outdated}</p>}
       {lab.isSolved && <p class="run-solved">{solved}</p>}
       {run.verdicts.map((verdict, at) => (
         // After an edit, the lines of the story are no longer those of the editor.
-        <VerdictView key={at} {...{ run, verdict }} onMark={run.draft.code === lab.draft.code ? onMark : () => {}} />
+        <VerdictView
+          key={at}
+          {...{ run, verdict, translate }}
+          onMark={run.draft.code === lab.draft.code ? onMark : () => {}}
+        />
       ))}
       {closing.length > 0 && (
         <details>
@@ -97,7 +108,12 @@ export function ResultView({ lab, onMark }: Marking & { readonly lab: LabDocumen
   );
 }
 
-function VerdictView({ run, verdict: result, onMark }: Marking & { run: Run; verdict: Verdict }): JSX.Element {
+function VerdictView({
+  run,
+  verdict: result,
+  translate,
+  onMark,
+}: Marking & { run: Run; verdict: Verdict; translate: (text: string) => string }): JSX.Element {
   const words = useWords();
   const { side, verdict, detail, steps, output, token, historyHash, isOtherRun } = result;
   const { name, code, task } = run.draft;
@@ -105,7 +121,7 @@ function VerdictView({ run, verdict: result, onMark }: Marking & { run: Run; ver
     <section class="run-verdict" data-side={side} data-verdict={verdict} data-history={historyHash}>
       <h2>
         {task === undefined && <code>{side}</code>} <span class={TONES[verdict]}>{words.verdicts[verdict]}</span>{' '}
-        {detail[words.language]}
+        {translate(detail[words.language])}
       </h2>
       {isOtherRun && <p class="half">{words.otherRun}</p>}
       {steps.length > 0 && <FailingRun {...{ steps, code, onMark }} />}
