@@ -5,9 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { deflateSync } from 'node:zlib';
+import { markdownText } from '@mqlab/reports/escape.ts';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
-import { type Browser, firefox, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { directory, jsonLines, lab } from '../../cli/test/lab.ts';
 import { writeReports } from '../../cli/write-reports.ts';
@@ -51,8 +52,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const executablePath = process.env.FIREFOX;
-    browser = await (executablePath ? firefox.launch({ channel: 'moz-firefox', executablePath }) : launchChromium());
+    browser = await launchChromium();
   });
 
   afterEach(async () => {
@@ -143,7 +143,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
       await page.click(`.on .run-diagram ${step}`);
       expect(await page.innerText('.on .cm-marked')).toContain(call);
       const report = await downloaded(page, 'report');
-      expect(report).toContain(expected[0].detail);
+      expect(report).toContain(markdownText(expected[0].detail));
       const [, replay] = /^npx mqlab lab (run \S+ --replay \S+)$/m.exec(report)!;
       expect(jsonLines((await lab(`${replay} --json`)).output)).toMatchObject([
         { historyHash: expected[0].historyHash },
@@ -284,7 +284,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
       await page.waitForSelector('.on .cm-content');
       await activate('[data-action=run]');
       await ended(page);
-      expect([await page.innerText('.on .run-status'), await done()]).toEqual(['你的代码：✘ 失败', '']);
+      expect([await page.innerText('.on .run-status span'), await done()]).toEqual(['你的代码：✘ 失败', '']);
       await activate('.run-steps button:has(small:not(:empty))');
       expect(await page.innerText('.on .run-steps code')).toContain('consumer.poll()');
       await activate('[data-action=help]');
