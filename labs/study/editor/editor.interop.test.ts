@@ -93,10 +93,10 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
     await download.saveAs(join(directory, download.suggestedFilename()));
     return readFileSync(join(directory, download.suggestedFilename()), 'utf8');
   };
-  const tabTo = async (page: Page, selector: string) => {
+  const tabTo = async (page: Page, selector: string, key = 'Tab') => {
     for (let presses = 0; !(await page.evaluate(`document.activeElement.matches('${selector}')`)); presses++) {
       expect(presses, selector).toBeLessThan(80);
-      await page.keyboard.press('Tab');
+      await page.keyboard.press(key);
     }
   };
 
@@ -277,8 +277,8 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
     async () => {
       const { page, errors } = await open(`${origin}/some/where/#zh.practice.delivery`, 390);
       const done = () => page.evaluate(`localStorage.getItem('mqlab-done') ?? ''`);
-      const activate = async (selector: string) => {
-        await tabTo(page, selector);
+      const activate = async (selector: string, key?: string) => {
+        await tabTo(page, selector, key);
         await page.keyboard.press('Enter');
       };
       await page.waitForSelector('.on .cm-content');
@@ -287,10 +287,10 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
       expect([await page.innerText('.on .run-status span'), await done()]).toEqual(['你的代码：✘ 失败', '']);
       await activate('.run-steps button:has(small:not(:empty))');
       expect(await page.innerText('.on .run-steps code')).toContain('consumer.poll()');
-      await activate('[data-action=help]');
+      await activate('[data-action=help]', 'Shift+Tab');
       await page.waitForSelector('.on .help [role=status] p');
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
-      await tabTo(page, '.cm-content');
+      await tabTo(page, '.cm-content', 'Shift+Tab');
       await page.keyboard.press('ControlOrMeta+a');
       await page.keyboard.insertText(SOLUTION);
       await page.keyboard.press('ControlOrMeta+Enter');
