@@ -4,6 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { escapeRegExp } from '@mqlab/core/support/regexp.ts';
 import { CATALOG_DIRECTORY } from '../content.ts';
 import { escapeXml } from '../escape.ts';
 import { keyOf } from '../language/label.ts';
@@ -64,7 +65,7 @@ export function editableLabs(): ReadonlyMap<string, string> {
 /** For each literal of a lab file that is a sentence, such as the message of a check: the keys of labels that fit it. */
 export function sentencesIn(source: string): RegExp[] {
   return [...source.matchAll(/(['`])((?:(?!\1).)+\.)\1/g)].map(([, , text]) => {
-    const parts = text!.split(/\$\{.*?\}/).map((part) => RegExp.escape(keyOf(part)));
+    const parts = text!.split(/\$\{.*?\}/).map((part) => escapeRegExp(keyOf(part)));
     return new RegExp(`^${parts.join('\\S+')}$`);
   });
 }
