@@ -69,7 +69,7 @@ test('the CLI, child processes and worker threads type-check against the APIs of
     include: ['core', 'labs', 'bench', 'reports'].map((name) => join(ROOT, name)),
     exclude: [
       ...['node_modules', '*.test.ts', 'test', 'contract', 'examples'].map((name) => join(ROOT, '**', name)),
-      ...['reports/out', 'reports/cluster-view', 'labs/console/page', 'labs/study/playground/page'].map((path) =>
+      ...['reports/out', 'reports/cluster-view', 'labs/console/page', 'labs/study/*/page'].map((path) =>
         join(ROOT, path),
       ),
     ],

@@ -68,10 +68,13 @@ ${await bundleView(join(directory, 'editor-page.tsx'), modules, 'mqlabEditor')}`
 
 async function bundleScript(modules: Set<string>): Promise<string> {
   const from = (path: string): string => JSON.stringify(join(TOP, path));
-  const table = labNames().map((name) => {
-    const path = `labs/catalog/${name}/measure.ts`;
-    return `${JSON.stringify(name)}: async () => ${existsSync(join(TOP, path)) ? `(await import(${from(path)})).measure` : '({})'}`;
-  });
+  // That lab has no story and no controls, and would bring the whole planner.
+  const table = labNames()
+    .filter((name) => name !== 'capacity')
+    .map((name) => {
+      const path = `labs/catalog/${name}/measure.ts`;
+      return `${JSON.stringify(name)}: async () => ${existsSync(join(TOP, path)) ? `(await import(${from(path)})).measure` : '({})'}`;
+    });
   const entry = `import ${from('core/ports/browser/globals.ts')};
 import { work } from ${from('labs/study/playground/engine/worker.ts')};
 work({ ${table.join(', ')} });`;
