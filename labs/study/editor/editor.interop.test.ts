@@ -162,6 +162,8 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
       [labWith('await 0; record.value.x.y;'), /^✘ Line 7: TypeError: /],
       [labWith("void Promise.reject(new Error('unawaited'));"), /^✘ Line 7: Error: unawaited/],
       [labWith("queueMicrotask(() => { throw new Error('later'); });"), /^✘ Line 7: Error: later/],
+      [labWith("throw 'text';"), /^✘ Line 7: uncaught 'text'/],
+      [labWith('', 'await 0;'), /^✘ Line 2: a lab file cannot use await outside/],
       [labWith('while (true) {}'), /^✘ Line 7: Endless loop/],
       [labWith('new Kafka();', "import { Kafka } from 'kafkajs';"), /^✘ Line 2: The page cannot load "kafkajs"/],
       [labWith("await import('node:fs');"), /^✘ Line 7: The page cannot load "node:fs"/],

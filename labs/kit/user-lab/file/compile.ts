@@ -83,6 +83,10 @@ function withHooks({ code, lineOf }: Compiled): Compiled {
         if (handler === undefined || handler.type === 'SpreadElement') return;
         return wrap(handler, `${HOOKS}.catching(${lineOf(handler.loc!.start.line)},`, ')');
       }
+      case 'ThrowStatement':
+        // Such a value has no stack.
+        if (!/Literal$|^ObjectExpression$/.test(node.argument.type)) return;
+        return wrap(node.argument, ` ${call},(`, '))');
       case 'AwaitExpression':
         return wrap(node.argument, ` ${call},(`, '))');
       case 'FunctionDeclaration':

@@ -107,7 +107,8 @@ function Parameters({ id, lab, labels }: Props): JSX.Element | null {
   };
   const setSeed = (text: string): void => lab.edit({ seed: /^\d{1,9}$/.test(text) ? Number(text) : undefined });
   return (
-    <details open class="parameters">
+    // The first run folds them, so that its story is in view.
+    <details open={lab.last === undefined} class="parameters">
       <summary>{title}</summary>
       {Object.entries(described.parameters).map(control)}
       <div class="parameter">

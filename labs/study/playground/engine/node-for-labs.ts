@@ -5,6 +5,7 @@
  */
 import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { type Position, parse } from 'acorn';
 import { PAGE_LACKS } from '../../editor/protocol.ts';
 
 const DEPTH_MAX = 3;
@@ -12,7 +13,18 @@ const DEPTH_MAX = 3;
 const evaluate = globalThis.eval;
 
 export function compileFunction(code: string, names: readonly string[], { filename = '' } = {}): unknown {
-  return evaluate(`(function (${names}) {${code}\n})\n//# sourceURL=${filename}`);
+  const source = `(function (${names}) {${code}\n})`;
+  try {
+    return evaluate(`${source}\n//# sourceURL=${filename}`);
+  } catch (error) {
+    // Node.js starts the stack of a syntax error with its place.
+    try {
+      parse(source, { ecmaVersion: 'latest' });
+    } catch (found) {
+      (error as Error).stack = `${filename}:${(found as { loc: Position }).loc.line}`;
+    }
+    throw error;
+  }
 }
 
 export const isBuiltin = (name: string): boolean => /^(node:)?(events|timers(\/promises)?)$/.test(name);
