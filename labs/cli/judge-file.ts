@@ -11,6 +11,7 @@ import { configured } from '../kit/engine/configure.ts';
 import type { RunLabOptions } from '../kit/engine/lab-runner.ts';
 import { clusterFlags, inputFlags } from '../kit/engine/rows.ts';
 import { SEED_DEFAULT } from '../kit/engine/search.ts';
+import { tokenOfTrial } from '../kit/engine/trial-token.ts';
 import { environmentOf, withRecords } from '../kit/environment.ts';
 import { programOf, userLab } from '../kit/lab-of-file.ts';
 import type { ParameterValues } from '../kit/parameters/parameter.ts';
@@ -28,7 +29,6 @@ import {
   type UserLabResult,
   verdictText,
 } from '../kit/user-lab/output/result.ts';
-import { tokenOfTrial } from '../kit/user-lab/output/token.ts';
 import type { SeededPlan } from '../kit/user-lab/plan.ts';
 import { lackedFaults, type Skipped } from '../kit/user-lab/repeat.ts';
 import { TrialPool } from '../kit/user-lab/search/pool.ts';

@@ -260,7 +260,7 @@ const zh: typeof en = {
   exercises: '练习',
   exercisesLead: '故障实战：用 Java、Python 或 Node.js 修好一个有 bug 的服务，mqlab 自动判题。',
   exerciseLabel: '练习',
-  taskLabel: '在线练习',
+  taskLabel: '修 bug',
   exerciseTicket: '故障工单',
   exerciseRequirements: '要求',
   exerciseStart: '开始和判题',

@@ -109,4 +109,4 @@ export const practice: LabVariant = {
 
 /** Without faults, the cache ends with the new price. */
 export const practiceGoal = ({ redis }: LabOutcome): true | string =>
-  redis.product?.price === 80 || 'The cache does not end with the new price.';
+  redis.product?.price === 80 || 'Without a fault, the cache must end with the new price, and not empty.';

@@ -310,10 +310,13 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
     );
     const { page } = await open(`${FILE}#run.delivery`);
     await type(page, task);
+    page.once('dialog', (dialog) => dialog.accept('Pay <b>once</b>.'));
     await press(page, 'share-practice');
     await page.goto(await page.inputValue('.on .sharing input'));
     await page.waitForSelector('#shared.on .cm-content');
     expect(await page.innerText('.on .cm-content')).not.toContain('the repair');
+    expect(await page.innerText('.on .lead')).toBe('Pay <b>once</b>.');
+    expect(await page.locator('.on [data-action=help]').count()).toBe(0);
     await type(page, SOLUTION);
     await run(page);
     expect(await page.innerText('.on .run-solved')).toBe('Solved.');

@@ -10,6 +10,7 @@ import { perLanguage } from '@mqlab/reports/language/languages.ts';
 import * as v from 'valibot';
 import { parseReplayToken, ReplayTokenError } from '../../kit/engine/replay-token.ts';
 import { SEED_DEFAULT } from '../../kit/engine/search.ts';
+import { tokenOfTrial } from '../../kit/engine/trial-token.ts';
 import type { LabParameters } from '../../kit/parameters/parameter.ts';
 import { parseValues, valueTexts } from '../../kit/parameters/values.ts';
 import { definitionOf, type Setup, setupOf } from '../../kit/user-lab/file/definition.ts';
@@ -17,7 +18,6 @@ import { Program } from '../../kit/user-lab/file/program.ts';
 import { judgeLab, RUNS } from '../../kit/user-lab/judge.ts';
 import { reportText } from '../../kit/user-lab/output/report.ts';
 import { closingLines, type UserLabResult } from '../../kit/user-lab/output/result.ts';
-import { tokenOfTrial } from '../../kit/user-lab/output/token.ts';
 import { planShape } from '../../kit/user-lab/plan.ts';
 import { replaySide } from '../../kit/user-lab/repeat.ts';
 import { inThisThread, type TrialRunner, type TrialTask } from '../../kit/user-lab/search/task.ts';
@@ -27,7 +27,7 @@ import type { ProgramContext, Receive } from '../playground/engine/program.ts';
 import { gradingSetup } from '../practice/grading.ts';
 import { practiceOf } from '../practice/task.ts';
 import { type Draft, LINES_MAX, type Problem, type Request, type Response } from './protocol.ts';
-import { clipped, problemOf, verdictMessage } from './responses.ts';
+import { clipped, faultsLine, problemOf, verdictMessage } from './responses.ts';
 
 /** It throws if the request has been canceled. */
 type Post = (response: Response) => void;
@@ -161,7 +161,9 @@ class Session {
     const remark = this.#draft.task === undefined ? undefined : OF_PRACTICE;
     this.#post({
       kind: 'report',
-      closing: perLanguage((language) => closingLines(result, language).slice(0, LINES_MAX).map(clipped)),
+      closing: perLanguage((language) =>
+        [faultsLine(this.#setup, language), ...closingLines(result, language)].slice(0, LINES_MAX).map(clipped),
+      ),
       markdown: perLanguage((language) => reportText(result, commands, language) + (remark?.[language] ?? '')),
     });
   }

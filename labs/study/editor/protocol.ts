@@ -8,8 +8,6 @@ import * as v from 'valibot';
 export const CODE_CHARACTERS_MAX = 100_000;
 export const TEXT_CHARACTERS_MAX = 2000;
 export const LINES_MAX = 200;
-/** Begins the error for an import that a browser does not have. The name of the module follows. */
-export const PAGE_LACKS = 'The page cannot import ';
 
 const upTo = (length: number) => v.pipe(v.string(), v.maxLength(length));
 const listOf = <Item extends v.GenericSchema>(item: Item, length = LINES_MAX) =>
@@ -34,6 +32,8 @@ export const DRAFT = v.object({
   seed: v.optional(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
   /** For practice: the lab file that grades `code`. */
   task: v.optional(code),
+  /** What the sender of a practice link asks for. */
+  statement: v.optional(text),
   /** Of the failing run. */
   token: v.optional(token),
 });

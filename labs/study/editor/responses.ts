@@ -1,23 +1,17 @@
 /** Converts the results and errors of a lab file to what the editor shows. Pure. */
 import { messageOf } from '@mqlab/core/support/errors.ts';
-import { perLanguage } from '@mqlab/reports/language/languages.ts';
+import { type Language, perLanguage } from '@mqlab/reports/language/languages.ts';
+import { vocabularyOf } from '@mqlab/reports/language/vocabulary.ts';
 import { hasDecorators } from '../../kit/user-lab/file/compile.ts';
-import type { Setup } from '../../kit/user-lab/file/definition.ts';
+import { faultsOf, type Setup } from '../../kit/user-lab/file/definition.ts';
 import type { Step } from '../../kit/user-lab/output/relevance.ts';
 import { detailOf } from '../../kit/user-lab/output/result.ts';
 import { lineOf } from '../../kit/user-lab/output/step-lines.ts';
 import { shortStory } from '../../kit/user-lab/output/story.ts';
 import { SOURCE } from '../../kit/user-lab/run/source.ts';
 import { type SideResult, verdictOf } from '../../kit/user-lab/search/verdict.ts';
-import {
-  type Draft,
-  LINES_MAX,
-  PAGE_LACKS,
-  type Problem,
-  type ShownStep,
-  TEXT_CHARACTERS_MAX,
-  type Verdict,
-} from './protocol.ts';
+import { PAGE_LACKS } from '../playground/engine/node-for-labs.ts';
+import { type Draft, LINES_MAX, type Problem, type ShownStep, TEXT_CHARACTERS_MAX, type Verdict } from './protocol.ts';
 
 /** The history notes these as calls of the store. */
 const KAFKA_CALL = /^(sendOffsets|addPartitions|deleteRecords|abortTransaction|acknowledge|close|poll)/;
@@ -40,6 +34,9 @@ export function verdictMessage(setup: Setup, result: SideResult): Omit<Verdict, 
   const detail = perLanguage((language) => clipped(detailOf(setup, result, language)));
   return { kind: 'verdict', side, verdict, detail, steps, historyHash: shown.historyHash };
 }
+
+export const faultsLine = (setup: Setup, language: Language): string =>
+  vocabularyOf(language).labeled({ en: 'Faults', zh: '注入的故障' }[language], faultsOf(setup).join(', ') || '–');
 
 function linkOf({ type, text, event, process, call }: Step): ShownStep['link'] {
   if (event !== undefined || /^(b\d+|all|admin|end|coordinator)$/.test(process)) return 'in-kafka';

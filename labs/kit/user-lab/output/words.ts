@@ -241,7 +241,7 @@ const zh: Words = {
   targets: { sim: '模拟器', local: '真实 broker', external: '你的集群' },
   faults: {
     crash: (time) => `宕机，${time} 后重启`,
-    pause: (time) => `卡住 ${time}，备用消费者加入`,
+    pause: (time) => `卡住 ${time}，备用实例接管`,
     restart: () => '收到停机请求，退出后重启',
     downtime: (time) => `收到停机请求，退出后停机 ${time}`,
     rebalance: (_, role) => (role === 'joins' ? '加入消费者组' : '离开消费者组'),

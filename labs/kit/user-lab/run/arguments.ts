@@ -12,6 +12,7 @@ const COUNTS: Readonly<Record<string, number>> = {
 
 /** Changes the methods of `calls` in place. */
 export function strictly<Calls extends object>(process: UserProcess, calls: Calls, counts: typeof COUNTS = {}): Calls {
+  const { run, life } = process;
   for (const [name, { value: method }] of Object.entries(Object.getOwnPropertyDescriptors(calls))) {
     if (typeof method !== 'function') continue;
     const count = counts[name] ?? COUNTS[name] ?? 1;
@@ -21,7 +22,7 @@ export function strictly<Calls extends object>(process: UserProcess, calls: Call
         process.instance.refuse(
           `${name}: expected ${count === 0 ? 'no' : `at most ${count}`} argument${count === 1 ? '' : 's'}, got ${given.length}`,
         );
-      process.run.callSites?.add(process, name, given);
+      run.callSites?.add(life.name, run.setup.program, run.recorder, name, given);
       return method(...given);
     });
   }

@@ -35,11 +35,8 @@ export function LabView(props: Props): JSX.Element {
   const run = (): void => lab.run('search');
   return (
     <>
-      {origin.isForeign && (
-        <p class="lead">
-          <code>{draft.name}.ts</code> {draft.task === undefined ? '' : words.foreignTask} {words.foreign}
-        </p>
-      )}
+      {origin.isForeign && draft.task !== undefined && <p class="lead">{draft.statement || words.foreignTask}</p>}
+      {origin.isForeign && <p class="note">{words.foreign}</p>}
       <Sharing lab={lab} engine={engine} />
       <div class="run-bar">
         <button type="button" class="primary" data-action="run" onClick={run}>
@@ -76,7 +73,7 @@ export function LabView(props: Props): JSX.Element {
           )}
         </div>
         <div class="outcome">
-          {draft.task === undefined ? <Parameters {...props} /> : <Help {...props} />}
+          {draft.task === undefined ? <Parameters {...props} /> : !origin.isForeign && <Help {...props} />}
           <Calls />
           {failure && <FailureView failure={failure} onMark={setMark} />}
           <ResultView key={last} lab={lab} labels={props.labels} onMark={setMark} />
@@ -146,10 +143,10 @@ function Calls(): JSX.Element {
   );
 }
 
-/** The hint comes first. One button shows both, so the keyboard focus stays. */
+/** A link's task has none. The hint comes first. One button shows both, so the keyboard focus stays. */
 function Help({ lab, engine, hint }: Props): JSX.Element {
   const words = useWords();
-  const [hasHint, setHasHint] = useState(hint === null);
+  const [hasHint, setHasHint] = useState(false);
   const [solution, setSolution] = useState<{ readonly solution: string } | Failure>();
   const next = async (): Promise<void> => {
     if (!hasHint) return setHasHint(true);

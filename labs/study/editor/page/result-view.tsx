@@ -77,7 +77,9 @@ export function ResultView({
   if (run === undefined)
     return (
       <p class="note">
-        {words.idle} {lab.draft.task !== undefined && words.graded}
+        {words.idle}
+        {words.space}
+        {lab.draft.task !== undefined && words.graded}
       </p>
     );
   const solved = lab.origin.isForeign ? words.passed : lab.sawSolution ? words.solvedWithHelp : words.solved;

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { EngineParts } from '../../playground/page/engine.ts';
-import type { Draft } from '../protocol.ts';
+import { type Draft, TEXT_CHARACTERS_MAX } from '../protocol.ts';
 import { type Failure, type LabDocument, practiceOf } from './document.ts';
 import { encodeDraft } from './link.ts';
 import { FailureView } from './result-view.tsx';
@@ -43,8 +43,11 @@ export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly e
   };
   const sharePractice = async (): Promise<void> => {
     const practice = await practiceOf(engine, draft);
-    if ('start' in practice) await share({ name: draft.name, code: practice.start, given: {}, task: draft.code });
-    else show({ draft, failure: practice });
+    if (!('start' in practice)) return show({ draft, failure: practice });
+    // The task has no first comment, because that can give the fix away.
+    const statement = prompt(words.statement, /^\/\/ *(.*)/.exec(draft.code)?.[1])?.slice(0, TEXT_CHARACTERS_MAX);
+    if (statement !== undefined)
+      await share({ name: 'task', code: practice.start, given: {}, task: draft.code, statement });
   };
   const downloadReport = (): void => {
     if (last?.report === undefined) show({ draft, wantsReport: true });
@@ -70,7 +73,7 @@ export function Sharing({ lab, engine }: { readonly lab: LabDocument; readonly e
         </button>
       </p>
       <p class="note" role="status">
-        {wantsReport && last?.report === undefined ? words.noReport : notes.join(' ')}
+        {wantsReport && last?.report === undefined ? words.noReport : notes.join(words.space)}
       </p>
       {link && (
         <input readOnly value={link} aria-label={words.link} onFocus={(event) => event.currentTarget.select()} />

@@ -77,7 +77,7 @@ async function bundleScript(modules: Set<string>): Promise<string> {
     });
   const entry = `import ${from('core/ports/browser/globals.ts')};
 import { work } from ${from('labs/study/playground/engine/worker.ts')};
-work({ ${table.join(', ')} });`;
+work({ ${table.join(', ')} }, { editor: () => import(${from('labs/study/editor/program.ts')}) });`;
   const bundle = await rolldown({
     cwd: TOP,
     input: ENTRY,

@@ -6,8 +6,9 @@
 import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type Position, parse } from 'acorn';
-import { PAGE_LACKS } from '../../editor/protocol.ts';
 
+/** Begins the error for an import that a browser does not have. The name of the module follows. */
+export const PAGE_LACKS = 'The page cannot import ';
 const DEPTH_MAX = 3;
 // biome-ignore lint/security/noGlobalEval: `new Function` would add lines, and a stack must have those of the file
 const evaluate = globalThis.eval;

@@ -3,7 +3,6 @@ import type { Program } from './program.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each has messages of its own
 export const PROGRAMS: Readonly<Record<string, () => Promise<Program<any, any>>>> = {
-  editor: () => import('../../editor/program.ts'),
   experiment: () => import('./experiment-program.ts'),
   lab: () => import('./lab-program.ts'),
   playground: () => import('../player.ts'),

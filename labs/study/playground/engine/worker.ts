@@ -25,7 +25,9 @@ interface WorkerScope {
 
 type LabModules = Readonly<Record<string, () => Promise<Measure>>>;
 
-export function work(labs: LabModules): void {
+/** @param more The programs of modules that build on this one. */
+export function work(labs: LabModules, more: typeof PROGRAMS): void {
+  const programs = { ...PROGRAMS, ...more };
   const scope = globalThis as unknown as WorkerScope;
   const report = (error: unknown): void =>
     scope.postMessage({ error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
@@ -37,9 +39,9 @@ export function work(labs: LabModules): void {
     return loaded.get(name)!;
   };
   const start = async ({ program, files }: Start): Promise<Receive<unknown>> => {
-    const load = PROGRAMS[program];
+    const load = programs[program];
     if (load === undefined)
-      throw new Error(`Unknown program ${program}; available: ${Object.keys(PROGRAMS).join(', ')}`);
+      throw new Error(`Unknown program ${program}; available: ${Object.keys(programs).join(', ')}`);
     carry(files);
     const receive = (await load()).start({ post: (answer) => scope.postMessage({ answer }), loadLab });
     scope.postMessage({ ready: true });

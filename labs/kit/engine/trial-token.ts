@@ -1,9 +1,10 @@
 /** The replay token of a run of a lab file. Pure. */
-import { type Replay, tokenOfRun } from '../../engine/replay-token.ts';
-import { type Application, variantOf } from '../file/definition.ts';
-import type { SeededPlan } from '../plan.ts';
-import type { Trial } from '../trial.ts';
-import { clientsText } from './result.ts';
+
+import { type Application, variantOf } from '../user-lab/file/definition.ts';
+import { clientsText } from '../user-lab/output/result.ts';
+import type { SeededPlan } from '../user-lab/plan.ts';
+import type { Trial } from '../user-lab/trial.ts';
+import { type Replay, tokenOfRun } from './replay-token.ts';
 
 export function tokenOfTrial(
   application: Application,
