@@ -31,7 +31,7 @@ const editorWords = defineWords({
     list: 'Repair a bug in the page',
     listLead: 'Each task is a short program with a bug. Edit it until no fault breaks it. Start with the first three.',
     loading: 'Loading the editor…',
-    missing: `The editor did not load. It needs the file ${EDITOR_FILE} beside this page.`,
+    missing: `The editor did not load. It needs the file ${EDITOR_FILE} beside this page, as "mqlab report serve" builds it.`,
   },
   zh: {
     run: '动手运行',
@@ -43,7 +43,7 @@ const editorWords = defineWords({
     list: '在页面里修 bug',
     listLead: '每道题是一段带 bug 的小程序。修改它，让它在各种故障下都不出错。建议先做前三道。',
     loading: '正在加载编辑器…',
-    missing: `编辑器没有加载成功。这个页面的同一目录下需要有 ${EDITOR_FILE}。`,
+    missing: `编辑器没有加载成功。这个页面的同一目录下需要有 ${EDITOR_FILE}，可以用 mqlab report serve 生成。`,
   },
 });
 
@@ -106,7 +106,8 @@ export function practiceListHtml(language: Language): string {
 </section>`;
 }
 
-export function editorSectionsHtml(language: Language): string {
+/** @param isEdited The page has the editor. The study paths lead to the tasks even without it. */
+export function editorSectionsHtml(language: Language, isEdited: boolean): string {
   const words = editorWords(language);
   const section = (id: string, data: string, links: readonly string[], title: string, body: string): string =>
     `<section class="view lab-editor scripted" id="${anchor(id, language)}" lang="${language}"${data}>
@@ -134,7 +135,7 @@ export function editorSectionsHtml(language: Language): string {
       section(
         `practice.${lab}`,
         ` data-mode="practice"${data}`,
-        [viewLink('tasks', words.list, language), lesson],
+        isEdited ? [viewLink('tasks', words.list, language), lesson] : [lesson],
         title(words.practice),
         `<div class="lead">${task}</div><template>${hint.join('')}</template>`,
       ),

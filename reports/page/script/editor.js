@@ -3,7 +3,8 @@
   let loading;
   const load = () =>
     new Promise((resolve) => {
-      const src = document.querySelector('meta[name=editor]').content;
+      const src = document.querySelector('meta[name=editor]')?.content;
+      if (src === undefined) return resolve();
       const script = Object.assign(document.createElement('script'), { src, onload: resolve, onerror: resolve });
       document.head.append(script);
     });
