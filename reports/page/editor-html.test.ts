@@ -9,7 +9,7 @@ test.each([...editableLabs()])('each message of a check or a parameter of %s has
 });
 
 test('both modes of the editor get the labels of the lab file, and no others', () => {
-  const html = editorSectionsHtml('zh');
+  const html = editorSectionsHtml('zh', new Map(), true);
   for (const mode of ['run', 'practice']) {
     const [labels] = new RegExp(`data-mode="${mode}" data-lab="delay" data-labels="[^"]*"`).exec(html)!;
     expect(labels).toContain('r# was canceled # ms early.');

@@ -13,9 +13,11 @@ import { defineWords } from '../language/vocabulary.ts';
 import { wordsOf } from '../language/words.ts';
 import { mainLabsFirst } from '../main-labs.ts';
 import { questionsOf } from '../render-summary.ts';
+import type { LabRunData } from '../run-data.ts';
+import { lessonPlace } from '../study/fill.ts';
 import { lessonOf, textsOf, translationsOf } from '../study/lesson-file.ts';
 import { labsOf, type Question } from '../study/load-questions.ts';
-import { anchor, blocksHtml, viewLink } from './inline-markdown.ts';
+import { anchor, blocksHtml, reportAnchor, viewLink } from './inline-markdown.ts';
 
 /** Beside the page. */
 export const EDITOR_FILE = 'mqlab-editor.js';
@@ -107,7 +109,11 @@ export function practiceListHtml(language: Language): string {
 }
 
 /** @param isEdited The page has the editor. The study paths lead to the tasks even without it. */
-export function editorSectionsHtml(language: Language, isEdited: boolean): string {
+export function editorSectionsHtml(
+  language: Language,
+  runs: ReadonlyMap<string, LabRunData>,
+  isEdited: boolean,
+): string {
   const words = editorWords(language);
   const section = (id: string, data: string, links: readonly string[], title: string, body: string): string =>
     `<section class="view lab-editor scripted" id="${anchor(id, language)}" lang="${language}"${data}>
@@ -122,20 +128,21 @@ export function editorSectionsHtml(language: Language, isEdited: boolean): strin
       ([text, own]) => text !== own && sentences.some((sentence) => sentence.test(keyOf(text))),
     );
     const data = ` data-lab="${lab}" data-labels="${escapeXml(JSON.stringify(Object.fromEntries(labels)))}"`;
-    const lesson = viewLink(`report.${lab}`, words.lesson, language);
+    const run = runs.get(lab);
+    const lesson = run ? [`<a href="#${reportAnchor(...lessonPlace(run, language))}">${words.lesson}</a>`] : [];
     const title = (kind: string): string => words.labeled(kind, titleOf(lab, language));
     return [
       section(
         `run.${lab}`,
         ` data-mode="run"${data}`,
-        [lesson, viewLink(`practice.${lab}`, words.repair, language)],
+        [...lesson, viewLink(`practice.${lab}`, words.repair, language)],
         title(words.run),
         `<p class="lead">${words.lead}</p>`,
       ),
       section(
         `practice.${lab}`,
         ` data-mode="practice"${data}`,
-        isEdited ? [viewLink('tasks', words.list, language), lesson] : [lesson],
+        isEdited ? [viewLink('tasks', words.list, language), ...lesson] : lesson,
         title(words.practice),
         `<div class="lead">${task}</div><template>${hint.join('')}</template>`,
       ),

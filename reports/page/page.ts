@@ -141,7 +141,7 @@ function studyHtml(page: Page, language: Language): string {
     ...exercisesOf(questions, language).map((exercise) => exerciseHtml(exercise, language)),
     courseHtml(questions, language),
     ...(isPlayed ? [playgroundHtml(summaries[language], language), plannerHtml(language)] : []),
-    editorSectionsHtml(language, isEdited),
+    editorSectionsHtml(language, runs, isEdited),
     sheetHtml(summaries[language], reference, language),
     termsHtml(reference, language),
   ].join('\n');
