@@ -45,6 +45,19 @@ test('a definite rejection is recorded as fail, and an unknown outcome as info',
   expect(refusal(null, 'ECONNRESET', false)).toEqual({ outcome: 'info', error: 'ECONNRESET' });
 });
 
+test.each(['before', 'after'])('a client that a crashed process opens %s its target closes is closed', async (when) => {
+  const guard = new DriverGuard();
+  const opening = Promise.withResolvers<object>();
+  let closed = 0;
+  void guard.wrap({ producer: () => opening.promise } as unknown as ClientDriver).producer();
+  guard.kill();
+  if (when === 'after') await guard.close();
+  opening.resolve({ close: async () => closed++ });
+  await opening.promise;
+  if (when === 'before') await guard.close();
+  expect(closed).toBe(1);
+});
+
 test('after DriverGuard.kill() simulates a crash, a pending send never settles, and close() closes the client', async () => {
   const guard = new DriverGuard();
   let respond: (() => void) | null = null;

@@ -15,6 +15,7 @@ const CLOSE_MS_MAX = 5000;
 export class DriverGuard {
   readonly #open = new Set<{ close(): Promise<void> }>();
   #alive = true;
+  #isClosed = false;
 
   get alive(): boolean {
     return this.#alive;
@@ -56,6 +57,7 @@ export class DriverGuard {
   /** Closes all open clients, including those of a crashed process, with a timeout for each. */
   async close(): Promise<void> {
     this.#alive = false;
+    this.#isClosed = true;
     const closing = [...this.#open].map((one) => {
       let timer: NodeJS.Timeout | undefined;
       const late = new Promise<void>((resolve) => {
@@ -68,9 +70,13 @@ export class DriverGuard {
   }
 
   async #opened<T extends { close(): Promise<void> }>(opening: Promise<T>, wrap: (inner: T) => T): Promise<T> {
-    const inner = await this.#settled(opening);
-    this.#open.add(inner);
-    return wrap(inner);
+    // The process may have crashed by then, and its target may have closed.
+    const kept = opening.then((inner) => {
+      if (this.#isClosed) inner.close().catch(() => {});
+      else this.#open.add(inner);
+    });
+    kept.catch(() => {});
+    return wrap(await this.#settled(opening));
   }
 
   /** Settles like `promise` while the process is alive, and never afterwards. */

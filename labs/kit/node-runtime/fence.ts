@@ -1,16 +1,18 @@
 /**
  * Keeps a simulated run from the real network, also if its code has found Node's own globals, as through `eval`.
  *
- * Invariant: mqlab itself uses no real socket in a thread while that thread simulates.
+ * Invariant: mqlab itself needs no real socket in a thread while that thread simulates.
  */
 import childProcess from 'node:child_process';
 import dgram from 'node:dgram';
 import net from 'node:net';
 import { notSimulated, type Refuse } from './host.ts';
 
+export const REAL_SOCKET = 'A real socket';
+
 /** Every connection of TCP, TLS and HTTP begins with the first. `fetch` and its kin would connect only after the run. */
 const ENTRANCES: readonly (readonly [owner: object, name: string, what: string])[] = [
-  [net.Socket.prototype, 'connect', 'A real socket'],
+  [net.Socket.prototype, 'connect', REAL_SOCKET],
   [net.Server.prototype, 'listen', 'A server'],
   [dgram.Socket.prototype, 'bind', 'UDP'],
   [childProcess.ChildProcess.prototype, 'spawn', 'A child process'],

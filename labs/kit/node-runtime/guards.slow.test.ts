@@ -95,6 +95,19 @@ test.each([
   );
 });
 
+test('a connection that no code of the lab makes is refused, and does not end its run', async () => {
+  const refusals: string[] = [];
+  const stray = () => {
+    try {
+      connect(port, HOST);
+    } catch (error) {
+      refusals.push(String(error));
+    }
+  };
+  const made = await run(written({ 'lab.mjs': labText({ start: 'console.log();' }) }), () => queueMicrotask(stray));
+  expect([made.outcome.status, refusals]).toEqual(['valid', [expect.stringContaining('A real socket')]]);
+});
+
 test('the state of a package is lost in a crash, and its timers do not fire', async () => {
   const path = written({
     'lab.mjs': labText({

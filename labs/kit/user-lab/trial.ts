@@ -13,7 +13,7 @@ import { SimRunError } from '@mqlab/core/ports/sim/world.ts';
 import type { ClientName } from '../drivers/driver.ts';
 import type { Environment } from '../environment.ts';
 import type { History } from '../history/history.ts';
-import { fence } from '../node-runtime/fence.ts';
+import { fence, REAL_SOCKET } from '../node-runtime/fence.ts';
 import { notSimulated } from '../node-runtime/host.ts';
 import { type PlanRun, type RunSettings, runPlan } from '../run-plan.ts';
 import type { RunContext } from '../scenario.ts';
@@ -155,7 +155,9 @@ async function runOnce(
   const unfence =
     settings.target === 'sim'
       ? fence((reason) => {
-          throw escaped(reason);
+          // A client of an earlier real run may still be closing. It is refused too, but is no mistake of this lab.
+          const [frame] = program.sources.framesOf(new Error());
+          throw frame === undefined && reason.startsWith(REAL_SOCKET) ? new Error(reason) : escaped(reason);
         })
       : undefined;
   let uncaught: Uncaught | undefined;
