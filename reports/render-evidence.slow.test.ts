@@ -86,7 +86,9 @@ test('a lab and a study question with the same name get different HTML ids', () 
   const page = renderReports([namesake], { questions }).get('index.html')!;
   const ids = [...page.matchAll(/ id="([^"]*rebalance)"/g)].map(([, id]) => id);
   expect(ids.sort()).toEqual(
-    ['', 'zh.'].flatMap((prefix) => ['evidence.', '', 'report.'].map((kind) => `${prefix}${kind}rebalance`)),
+    ['', 'zh.'].flatMap((prefix) =>
+      ['evidence.', 'practice.', '', 'report.', 'run.'].map((kind) => `${prefix}${kind}rebalance`),
+    ),
   );
   expect(page).toContain('href="#report.rebalance"');
 });
