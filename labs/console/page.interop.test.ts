@@ -5,6 +5,7 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 import { shellWord } from '@mqlab/core/support/shell-word.ts';
 import { startBroker, type TestKafka } from '@mqlab/core/testing/test-cluster.ts';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
+import { patient } from '@mqlab/reports/test/patient-page.ts';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningConsole, startConsole } from './console.ts';
@@ -38,7 +39,7 @@ describe.skipIf(chromiumPath === undefined)('the console in a browser', () => {
       log: () => {},
     });
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, locale: 'en' });
-    page = await context.newPage();
+    page = patient(await context.newPage());
     page.on('pageerror', (error) => wrong.push(error.message));
     // Violations of the content security policy are logged as errors.
     page.on('console', (message) => void (message.type() === 'error' && wrong.push(message.text())));

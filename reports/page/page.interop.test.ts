@@ -2,6 +2,7 @@
  * Tests the offline page in a browser: no requests, no console messages, valid links, no horizontal scrolling on a
  * phone, and enough contrast. Skipped if Chromium is not found.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,6 +23,7 @@ import { hostileRun, microRun, orderingRun } from '../test/fixture.ts';
 import { awaitHashChanges } from '../test/hash-change.ts';
 import { withoutShadowSearch } from '../test/light-dom.ts';
 import { lowContrast } from '../test/low-contrast.ts';
+import { patient } from '../test/patient-page.ts';
 import { lessonSearches, searches, unknownSearches } from '../test/searches.ts';
 import { chromiumPath, launchChromium } from './chromium.ts';
 import { anchor, plain } from './inline-markdown.ts';
@@ -67,7 +69,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
   }: Wishes = {}): Promise<Opened> {
     const viewport = { width, height: 900 };
     const context = await browser.newContext({ viewport, colorScheme, locale, javaScriptEnabled: script });
-    const page = withoutShadowSearch(await context.newPage());
+    const page = withoutShadowSearch(patient(await context.newPage()));
     if (script) await awaitHashChanges(page);
     const requests: string[] = [];
     const messages: string[] = [];
@@ -587,7 +589,7 @@ describe.skipIf(chromiumPath === undefined)('the offline page', () => {
   });
 
   test('each chart file opens in a browser as well-formed SVG', async () => {
-    const page = await browser.newPage();
+    const page = patient(await browser.newPage());
     for (const name of [
       'ordering.drain.svg',
       'hostile.drain.svg',

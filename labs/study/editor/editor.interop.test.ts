@@ -1,4 +1,5 @@
 /** Tests the editor in a browser, on a site that `mqlab report build` has written. Skipped if Chromium is not found. */
+
 import { createReadStream, existsSync, readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -8,6 +9,7 @@ import { deflateSync } from 'node:zlib';
 import { markdownText } from '@mqlab/reports/escape.ts';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
+import { patient } from '@mqlab/reports/test/patient-page.ts';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { directory, jsonLines, lab } from '../../cli/test/lab.ts';
@@ -65,8 +67,7 @@ describe.skipIf(chromiumPath === undefined)('the lab editor', () => {
   });
 
   async function open(url: string, width = 1280) {
-    const page = withoutShadowSearch(await browser.newPage({ viewport: { width, height: 844 } }));
-    page.setDefaultTimeout(LONG.timeout - 20_000);
+    const page = withoutShadowSearch(patient(await browser.newPage({ viewport: { width, height: 844 } })));
     const errors: string[] = [];
     page.on('pageerror', (error) => errors.push(String(error)));
     await page.goto(url);

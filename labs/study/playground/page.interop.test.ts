@@ -1,4 +1,5 @@
 /** Tests the playground in a page that is opened from a file. Skipped if Chromium is not found. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { englishText } from '@mqlab/reports/test/english-text.ts';
 import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
 import { lowContrast } from '@mqlab/reports/test/low-contrast.ts';
+import { patient } from '@mqlab/reports/test/patient-page.ts';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { enginePack } from './engine/engine.ts';
@@ -47,7 +49,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
       reducedMotion: 'reduce',
       ...options,
     });
-    const page = withoutShadowSearch(await context.newPage());
+    const page = withoutShadowSearch(patient(await context.newPage()));
     const messages: string[] = [];
     page.on('console', (message) => messages.push(message.text()));
     page.on('pageerror', (error) => messages.push(String(error)));

@@ -1,5 +1,6 @@
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { lowContrast } from '@mqlab/reports/test/low-contrast.ts';
+import { patient } from '@mqlab/reports/test/patient-page.ts';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ServiceResult } from '../result.ts';
@@ -14,7 +15,7 @@ describe.skipIf(chromiumPath === undefined)('check.html in Chromium', () => {
   afterAll(() => browser?.close());
 
   async function open(result: ServiceResult) {
-    const page = await browser.newPage({ viewport: { width: 390, height: 844 } });
+    const page = patient(await browser.newPage({ viewport: { width: 390, height: 844 } }));
     await page.setContent(reportFiles(result, 'check').get('check.html')!);
     return page;
   }

@@ -1,4 +1,5 @@
 /** Every lab that runs in the simulator must produce the same history in a browser as on the command line. */
+
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
+import { patient } from '@mqlab/reports/test/patient-page.ts';
 import { expect, test } from 'vitest';
 import { enginePack } from './engine.ts';
 import type { Runs } from './test/runs.ts';
@@ -36,7 +38,7 @@ test.skipIf(chromiumPath === undefined)(
         file,
         `<script type="text/plain" id="engine">${pack?.toString('base64')}</script><script>${script}</script>`,
       );
-      const page = await browser.newPage();
+      const page = patient(await browser.newPage());
       page.on('pageerror', (error) => problems.push(String(error)));
       await page.goto(pathToFileURL(file).href);
       const hashes = await page.evaluate(`new Promise(async (resolve, reject) => {

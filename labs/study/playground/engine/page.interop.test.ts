@@ -1,4 +1,5 @@
 /** Tests the live story player and a report's controls in a page that is opened from a file, without a network. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { chromiumPath, launchChromium } from '@mqlab/reports/page/chromium.ts';
 import { englishText } from '@mqlab/reports/test/english-text.ts';
 import { microRun } from '@mqlab/reports/test/fixture.ts';
 import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
+import { patient } from '@mqlab/reports/test/patient-page.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { writeReports } from '../../../cli/write-reports.ts';
@@ -30,8 +32,7 @@ describe.skipIf(chromiumPath === undefined)('the failure walkthrough in the stud
   });
 
   async function open(part: string): Promise<{ readonly page: Page; readonly story: Locator }> {
-    const page = withoutShadowSearch(await browser.newPage({ locale: 'en-US' }));
-    page.setDefaultTimeout(60_000);
+    const page = withoutShadowSearch(patient(await browser.newPage({ locale: 'en-US' })));
     page.on('console', (message) => problems.push(message.text()));
     page.on('pageerror', (error) => problems.push(String(error)));
     page.on('request', (request) => {

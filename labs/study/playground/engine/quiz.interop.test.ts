@@ -1,4 +1,5 @@
 /** Follows every link and presses every button of the quiz in a browser, and makes predictions in a story. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { loadPaths } from '@mqlab/reports/study/paths.ts';
 import { microRun } from '@mqlab/reports/test/fixture.ts';
 import { withoutShadowSearch } from '@mqlab/reports/test/light-dom.ts';
+import { patient } from '@mqlab/reports/test/patient-page.ts';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { writeReports } from '../../../cli/write-reports.ts';
@@ -41,9 +43,10 @@ describe.skipIf(chromiumPath === undefined)('the quiz in a browser', () => {
 
   async function open(address: string, viewport = DESKTOP): Promise<void> {
     page = withoutShadowSearch(
-      await browser.newPage({ viewport, locale: 'en-US', hasTouch: viewport === PHONE, reducedMotion: 'reduce' }),
+      patient(
+        await browser.newPage({ viewport, locale: 'en-US', hasTouch: viewport === PHONE, reducedMotion: 'reduce' }),
+      ),
     );
-    page.setDefaultTimeout(60_000);
     page.on('console', (message) => problems.push(message.text()));
     page.on('pageerror', (error) => problems.push(String(error)));
     await page.goto(`${pathToFileURL(join(outDir, 'index.html')).href}#${address}`);
