@@ -19,5 +19,7 @@ test.skipIf(chromiumPath === undefined)('the study path, the quiz and the challe
   context.onTestFinished(() => browser.close());
   const page = patient(await browser.newPage({ locale: 'en-US' }));
   await page.addInitScript(`if (localStorage.length === 0) Object.assign(localStorage, ${JSON.stringify(storage)})`);
-  expect(await progressShown(page, pathToFileURL(join(out, 'index.html')).href)).toEqual(shown);
+  // A round starts with the missed card, `consume-once.1`. That release started with the least known topic.
+  const firstCard = '发邮件这类外部操作怎么去重？';
+  expect(await progressShown(page, pathToFileURL(join(out, 'index.html')).href)).toEqual({ ...shown, firstCard });
 });
