@@ -58,6 +58,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
   }
 
   const count = (page: Page, name: string): Promise<string> => page.locator(`.on [data-count=${name}] dd`).innerText();
+  const realTime = (page: Page) => page.locator('.on .time').getByRole('button', { name: 'Real time' }).click();
   const broker = (id: number, action: string) => `.on [data-box="${id}"] button[data-action="${action}"]`;
 
   /** Steps until the current sentence matches. */
@@ -134,7 +135,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
     await page.click(broker(3, 'kill'));
     await page.click(broker(1, 'start'));
     await until(page, /Broker 1 is up again/);
-    await page.getByLabel('unclean.leader.election.enable').first().check();
+    await page.locator('.playground.on').getByLabel('unclean.leader.election.enable').first().check();
     await until(page, /Broker 1 becomes the leader of partition 0/);
     expect(await count(page, 'lost')).toBe('1');
     expect(await page.locator('.on .verdict').innerText()).toBe('✕ Order 2: acknowledged but not in the log');
@@ -167,7 +168,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
     }`);
     await page.locator('.on .situation').getByText('pay an order twice').waitFor();
     await page.waitForFunction(`location.hash.startsWith('#play=play1.')`);
-    await page.getByRole('button', { name: 'Real time' }).click();
+    await realTime(page);
     await page.locator('.on .verdict').getByText('Order 1: processed twice').waitFor();
     expect(await page.locator('.on .solved').count()).toBe(0);
     expect(messages).toEqual([]);
@@ -194,7 +195,7 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
     await expectNoCredit();
 
     await page.click('.on [data-goal=paid-twice] [data-play=demo]');
-    await page.getByRole('button', { name: 'Real time' }).click();
+    await realTime(page);
     await expectNoCredit();
     await page.click('.on .producer .main');
     await urlHas('send::1');
@@ -207,9 +208,21 @@ describe.skipIf(chromiumPath === undefined)('the playground in a browser', () =>
     await page.waitForFunction(`location.hash.endsWith('kill:c1')`);
     await page.reload();
     await page.click('.on .consumer .faults > button');
-    await page.getByRole('button', { name: 'Real time' }).click();
+    await realTime(page);
     await page.waitForSelector('.on .solved[data-goal=paid-twice]');
     expect(messages).toEqual([]);
+  });
+
+  test('a step does not overwrite an address whose hashchange event is still to come', async () => {
+    const { page } = await open('#play=play1.0:send::1');
+    await page.waitForSelector('.on .broker');
+    // Unlike a link, this dispatches no event.
+    await page.evaluate(`history.pushState(null, '', '#terms')`);
+    await until(page, /Consumer 1 pays order 1/);
+    // Timers fire in order, so the playground's has fired by then.
+    expect(await page.evaluate('new Promise((resolve) => setTimeout(() => resolve(location.hash), 400))')).toBe(
+      '#terms',
+    );
   });
 
   test('a damaged link gives a message in the reader’s language, above a section that works', async () => {

@@ -35,6 +35,8 @@ class PlaygroundPage {
   readonly #solved: Set<string>;
   /** The part of the URL after `=`, as it was last read or written. */
   #urlName: string | null = null;
+  /** The URL's fragment when the playground last read or wrote it. */
+  #hash = '';
   #start = { name: '', token: DEFAULT_TOKEN };
   #token = DEFAULT_TOKEN;
   /** The latest token that is the reader's own work. */
@@ -58,6 +60,7 @@ class PlaygroundPage {
   /** `name` is the part of the URL after `=`: a token, the id of a question, or the tour. */
   show(section: HTMLElement, name: string): void {
     this.#visible = section;
+    this.#hash = location.hash;
     this.controller.show(section.querySelector('.place')!, section.lang as Language);
     const situation = content.situations.find(({ question }) => question === name);
     const token = situation?.token ?? (name === '' || name === TOUR_NAME ? DEFAULT_TOKEN : name);
@@ -131,14 +134,14 @@ class PlaygroundPage {
 
   #updateUrl(): void {
     clearTimeout(this.#urlTimer);
-    const { hash } = location;
     this.#urlTimer = setTimeout(() => {
       // The reader may have moved to another history entry, whose `hashchange` is still to come.
-      if (!this.#visible?.classList.contains('on') || location.hash !== hash) return;
+      if (!this.#visible?.classList.contains('on') || location.hash !== this.#hash) return;
       // Keep the readable name of a situation until the reader has changed something.
       this.#urlName = this.#token === this.#start.token ? this.#start.name : this.#token;
       const next = `#${this.#visible.id}${this.#urlName === '' ? '' : `=${this.#urlName}`}`;
-      if (next !== hash) history.replaceState({ ...history.state, ownToken: this.#ownToken }, '', next);
+      if (next !== this.#hash) history.replaceState({ ...history.state, ownToken: this.#ownToken }, '', next);
+      this.#hash = location.hash;
     }, URL_DELAY_MS);
   }
 
