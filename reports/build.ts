@@ -297,7 +297,8 @@ function quotedRuns(labs: readonly LabRunData[], { questions }: RenderOptions): 
 
 /** Returns the questions that have texts, and reports their problems. */
 function writtenQuestions(labs: readonly LabRunData[], options: RenderOptions): readonly Question[] {
-  const { questions: { written, gaps } = { written: [], gaps: [] }, onProblem = () => {} } = options;
+  const { questions: { written, gaps } = { written: [], gaps: [] }, onProblem } = options;
+  if (onProblem === undefined) return written;
   const runs = quotedRuns(labs, options);
   for (const gap of gaps) onProblem(`not written yet: ${gap}`);
   for (const question of written) for (const problem of questionProblems(question, runs, written)) onProblem(problem);

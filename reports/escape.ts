@@ -5,12 +5,15 @@
 
 /** Bidirectional control characters, which can make one text look like another. */
 const directionMarks = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+/** Matches every text that `printable` changes, and few others. */
+const unusual = /[^\t\n -~\u00a0-\u061b\u2010-\u2029\u2070-\ud7ff\ue000-\ufffd]/;
 
 /**
  * Makes invisible characters visible, so that no terminal, browser or XML parser acts on them. Control characters
  * become symbols such as `␛`, and bidirectional controls become their code points.
  */
 export function printable(text: string): string {
+  if (!unusual.test(text)) return text;
   return (
     text
       .replace(/\r\n/g, '\n')

@@ -6,8 +6,11 @@
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { readManifest } from '@mqlab/bench/common/measure/release.ts';
+import { renderReports } from '@mqlab/reports/build.ts';
+import { SHIPPED_PLOTS, savePlots } from '@mqlab/reports/charts/plot-cache.ts';
+import { loadQuestions } from '@mqlab/reports/study/load-questions.ts';
 import { type OutputOptions, type RolldownOptions, rolldown } from 'rolldown';
 import { phrasesInSources, SHIPPED_PHRASES } from '../check/service/secrets/phrasebook.ts';
 import { bundlePage } from '../console/bundle-page.ts';
@@ -139,6 +142,8 @@ writeFileSync(
   join(folder(join(made, dirname(SHIPPED_PHRASES))), basename(SHIPPED_PHRASES)),
   phrasesInSources().join('\n'),
 );
+renderReports([], { questions: loadQuestions() });
+savePlots(join(made, relative(TOP, SHIPPED_PLOTS)), null);
 writeFileSync(join(made, 'LICENCES.txt'), licencesOf(modules));
 writeTypes(FACE, TOP, made);
 

@@ -305,6 +305,14 @@ test("the package has every file of the course's stages, unchanged", async ({ sk
   ]);
 });
 
+test('the package has the plots of the study guide', async ({ skip }) => {
+  if (problem !== null) skip(problem);
+  const { version, plots } = JSON.parse(
+    readFileSync(join(app, 'node_modules/mqlab/dist/reports/charts/plots.json'), 'utf8'),
+  );
+  expect([version, plots.length > 50]).toEqual([null, true]);
+});
+
 test('the type declarations carry the TSDoc', ({ skip }) => {
   if (problem !== null) skip(problem);
   const types = (path: string) => readFileSync(join(app, 'node_modules/mqlab/dist/types', `${path}.d.ts`), 'utf8');

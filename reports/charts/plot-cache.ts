@@ -10,6 +10,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 
 import { dirname, join } from 'node:path';
 import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 
+export const SHIPPED_PLOTS = join(import.meta.dirname, 'plots.json');
 const PLOTS_MAX = 500;
 /** What the drawing depends on outside this directory. The manifest has the exact version of echarts. */
 const OTHER_SOURCES = ['../format.ts', '../escape.ts', '../package.json'];
@@ -22,14 +23,16 @@ export function cachedPlot(key: string, draw: () => string): string {
   return plots.cached(key, draw);
 }
 
-/** Runs `build` with the plots that earlier processes saved in `file`, and saves the new ones. Only in a checkout. */
+/**
+ * Runs `build` with the plots that earlier processes saved in `file`, and saves the new ones. The installed package
+ * saves nothing, and has the study guide's plots in `SHIPPED_PLOTS`.
+ */
 export function withSavedPlots<Result>(file: string, build: () => Result): Result {
   const version = codeVersion();
-  if (version === null) return build();
-  load(file, version);
+  load(version === null ? SHIPPED_PLOTS : file, version);
   const drawnBefore = drawnCount;
   const result = build();
-  if (drawnCount > drawnBefore) save(file, version);
+  if (version !== null && drawnCount > drawnBefore) savePlots(file, version);
   return result;
 }
 
@@ -45,9 +48,9 @@ function codeVersion(): string | null {
   }
 }
 
-function load(file: string, version: string): void {
+function load(file: string, version: string | null): void {
   try {
-    const saved = JSON.parse(readFileSync(file, 'utf8')) as { version: string; plots: [string, string][] };
+    const saved = JSON.parse(readFileSync(file, 'utf8')) as { version: string | null; plots: [string, string][] };
     if (saved.version === version) for (const [key, svg] of saved.plots) plots.set(key, svg);
   } catch {
     // The file is missing or corrupt, so the plots are drawn again.
@@ -55,7 +58,7 @@ function load(file: string, version: string): void {
 }
 
 /** Replaces the file atomically, because builds can run at the same time. */
-function save(file: string, version: string): void {
+export function savePlots(file: string, version: string | null): void {
   const temporary = `${file}.${process.pid}.tmp`;
   try {
     mkdirSync(dirname(file), { recursive: true });

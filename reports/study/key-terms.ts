@@ -11,18 +11,20 @@ const FOLLOW_UP_TERMS_MAX = 6;
 const patterns = new BoundedMap<string, RegExp>(5000);
 
 /** Whether a text contains a term. An English term must start a word, and may end in a plural. */
-function contains(text: string, term: string, lowerText: string = text.toLowerCase()): boolean {
-  // Most terms do not occur, and compiling a pattern for each would be slow.
-  if (!lowerText.includes(term.toLowerCase())) return false;
+function contains(text: string, term: string): boolean {
+  if (!text.toLowerCase().includes(term.toLowerCase())) return false;
   const compile = (): RegExp => new RegExp(`(?<![a-z0-9._-])${escapeRegExp(term)}s?(?![a-z0-9_-]|\\.[a-z])`, 'i');
   return patterns.cached(term, compile).test(text);
 }
 
 /** Each follow-up needs the terms of every question, so they are parsed once. */
-const termsByText = new WeakMap<QuestionText, readonly string[]>();
+const termsByText = new WeakMap<QuestionText, readonly Term[]>();
 
-function requiredTerms(text: QuestionText): readonly string[] {
-  if (!termsByText.has(text)) termsByText.set(text, listIn(text, 'terms'));
+type Term = { readonly term: string; readonly lower: string };
+
+function requiredTerms(text: QuestionText): readonly Term[] {
+  const termOf = (term: string): Term => ({ term, lower: term.toLowerCase() });
+  if (!termsByText.has(text)) termsByText.set(text, listIn(text, 'terms').map(termOf));
   return termsByText.get(text)!;
 }
 
@@ -37,9 +39,12 @@ export function followUpTerms(
 ): string[] {
   const answer = followUp.answer.replace(/\[[^\]]*\]\([^)]*\)/g, '').replace(/\s+/g, ' ');
   const names = [...answer.matchAll(/`([^` ]+)`/g)].map(([, name]) => name!);
-  const required = questions.flatMap(({ texts }) => requiredTerms(texts[language]));
   const lowerAnswer = answer.toLowerCase();
-  const found = [...names, ...required.filter((term) => contains(answer, term, lowerAnswer))];
+  const found = [...names];
+  // Most terms do not occur, and compiling a pattern for each would be slow.
+  for (const { texts } of questions)
+    for (const { term, lower } of requiredTerms(texts[language]))
+      if (lowerAnswer.includes(lower) && contains(answer, term)) found.push(term);
   const terms = [...new Map(found.map((term) => [term.toLowerCase(), term])).values()];
   return terms
     .filter((term) => !contains(followUp.question, term))
