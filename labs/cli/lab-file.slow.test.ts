@@ -55,20 +55,20 @@ test("another release's token replays only if it gives the same run, or else nam
     });
 });
 
-test("a catalog lab's token that gives another run is not replayed either", async () => {
-  const [{ replay }] = jsonLines((await lab('run poison --target sim --runs 1 --json --out out')).output);
-  const token = { ...parseReplayToken(replay.split(' ').at(-1)), release: '0.6.0+a6f2e6e1', history: '0'.repeat(12) };
-  const { code, output, errors } = await lab(`run poison --replay ${replayToken(token)}`);
-  expect([code, output, errors]).toEqual([2, '', expect.stringMatching(/failure again:\s+.*lab run poison$/m)]);
-});
-
-test("a catalog lab's token replays the variant that its parameters chose", async () => {
+test("a catalog lab's token replays the variant that its parameters chose, unless it gives another run", async () => {
   const set = '--set strategy=set-nx-first --set crash-at=after-mark';
   const [{ replay, historyHash }] = jsonLines(
     (await lab(`run dedup ${set} --target sim --runs 1 --json --out out`)).output,
   );
   const { output, errors } = await lab(`${replay.split('mqlab lab ')[1]} --json`);
   expect(jsonLines(output), errors).toMatchObject([{ findings: ['EFFECT-LOSS'], historyHash }]);
+
+  const token = { ...parseReplayToken(replay.split(' ').at(-1)), release: '0.6.0+a6f2e6e1', history: '0'.repeat(12) };
+  expect(await lab(`run dedup --replay ${replayToken(token)}`)).toMatchObject({
+    code: 2,
+    output: '',
+    errors: expect.stringMatching(/failure again:\s+.*lab run dedup\b/),
+  });
 });
 
 test('a --runs whose results would not fit in memory is rejected', async () => {
