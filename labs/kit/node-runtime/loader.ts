@@ -8,6 +8,7 @@ import { isBuiltin } from 'node:module';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { notSimulated } from './host.ts';
+import { deferSchemas } from './lazy-schemas.ts';
 import type { SourceFile, Sources } from './sources.ts';
 
 interface Module {
@@ -153,6 +154,7 @@ export class Loader {
     // It has done without them.
     this.#probed.length = Math.min(probes, this.#probed.length);
     module.loaded = true;
+    deferSchemas(file, module.exports, () => this.#loading.at(-1)?.package === file.package);
     return module;
   }
 

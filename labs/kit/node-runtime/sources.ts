@@ -9,6 +9,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { readUserFile } from '@mqlab/core/ports/real/user-files.ts';
+import { BoundedMap } from '@mqlab/core/support/bounded-map.ts';
 import { decodeLossily } from '@mqlab/core/support/text-encoding.ts';
 import { moduleResolve } from 'import-meta-resolve';
 import { IMPORT, IMPORT_META, toCommonJs, withoutImports } from './es-module.ts';
@@ -20,6 +21,7 @@ const MODULE_NAMES = ['module', 'exports', 'require', '__filename', '__dirname',
 /** V8 writes `at name (path:1:2)`, and other engines `name@path:1:2`. */
 const FRAME = /^(?: +at (?:async )?|[^@\n]*@(?=\/))?(.*?):(\d+)(?::\d+)?\)?$/gm;
 const IMPORT_CONDITIONS = new Set(['node', 'import']);
+const PACKAGE_FILES_MAX = 5000;
 
 export type Factory = (...scope: unknown[]) => () => void;
 
@@ -96,7 +98,7 @@ export class Sources {
   compiled(file: SourceFile): NonNullable<SourceFile['compiled']> {
     const { path } = file;
     file.compiled ??=
-      file.package === undefined ? { factory: this.#compileOwn(path), isEsModule: false } : compilePackageFile(path);
+      file.package === undefined ? { factory: this.#compileOwn(path), isEsModule: false } : packageFile(path);
     return file.compiled;
   }
 
@@ -147,9 +149,16 @@ function textOf(path: string): string {
   return decodeLossily(readUserFile(path, 'binary')).replace(/^#!.*/, '');
 }
 
-/** As in Node.js, a file is an ES module if it is not valid as CommonJS. */
-function compilePackageFile(path: string): NonNullable<SourceFile['compiled']> {
+/** By path and text. Programs that import the same client also share the code that V8 has optimized for it. */
+const packageFiles = new BoundedMap<string, NonNullable<SourceFile['compiled']>>(PACKAGE_FILES_MAX);
+
+function packageFile(path: string): NonNullable<SourceFile['compiled']> {
   const source = textOf(path);
+  return packageFiles.cached(`${path}\n${source}`, () => compilePackageFile(path, source));
+}
+
+/** As in Node.js, a file is an ES module if it is not valid as CommonJS. */
+function compilePackageFile(path: string, source: string): NonNullable<SourceFile['compiled']> {
   if (path.endsWith('.json'))
     return { factory: factoryOf(`module.exports = JSON.parse(${JSON.stringify(source)})`, path), isEsModule: false };
   let factory: Factory;
