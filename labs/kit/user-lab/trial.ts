@@ -86,8 +86,8 @@ export const waitMsMaxOf = ({ idleMs }: Application): number => Math.max(WAIT_MS
 
 /** The plan of the result has `waitMs` if the application needed it. */
 export async function runTrial(setup: Setup, side: Side, plan: UserPlan, settings: TrialSettings): Promise<Trial> {
-  const run = (waitMs: number | undefined, log?: TrialSettings['log']): Promise<Trial> =>
-    runOnce(setup, side, waitMs === undefined ? plan : { ...plan, waitMs }, { ...settings, log });
+  const run = (waitMs: number | undefined, more?: Partial<TrialSettings>): Promise<Trial> =>
+    runOnce(setup, side, waitMs === undefined ? plan : { ...plan, waitMs }, { ...settings, log: undefined, ...more });
   const application = setup.applications[side]!;
   const { waitMs = application.idleMs } = plan;
   const longMs = waitMsMaxOf(application);
@@ -97,7 +97,7 @@ export async function runTrial(setup: Setup, side: Side, plan: UserPlan, setting
     made?.staysDone === true && made.outcome.status === 'valid' && !made.hasUnread;
   const brief = settings.isBrief ? await briefly(settings.learnsWait ? ROUNDS.afterNewFault : ROUNDS.usual) : undefined;
   if (passes(brief)) return brief!;
-  const first = brief !== undefined && brief.staysDone === undefined ? brief : await run(undefined, settings.log);
+  const first = brief !== undefined && brief.staysDone === undefined ? brief : await run(undefined, { log: settings.log });
   const isUnfinished = ({ outcome, hasUnread }: Trial): boolean =>
     hasUnread || [...outcome.violations, ...outcome.uncertain].includes('LIVENESS');
   const mayDoMore = settings.learnsWait === true && (first.isWaiting || plan.faults.length === 0);
@@ -107,10 +107,11 @@ export async function runTrial(setup: Setup, side: Side, plan: UserPlan, setting
   if (isCalm && Object.keys(first.clients).length === 0 && passes(await briefly(ROUNDS.withoutFaults)))
     return { ...first, staysDone: true };
   // The long run only shows when the work ends. Keys and records expire during it, so it is a poor one to judge.
-  const long = await run(longMs);
+  const long = await run(longMs, { watchesCluster: false });
   const neededMs = Math.min(longMs, Math.ceil(long.waitedMs / 1000) * 1000 + application.idleMs);
   const enough = long.waitedMs <= waitMs ? first : await run(neededMs);
-  return isUnfinished(enough) && !isDeepStrictEqual(enough.outcome, long.outcome) ? long : enough;
+  if (!isUnfinished(enough) || isDeepStrictEqual(enough.outcome, long.outcome)) return enough;
+  return settings.watchesCluster ? run(longMs) : long;
 }
 
 /** The user's code may throw in a run that is only a probe, for example if a record that it relies on is missing. */
@@ -146,6 +147,8 @@ async function runOnce(
     return error;
   };
   const resources = createHook({
+    // Once V8 has had a hook for promises, it optimizes them less for the rest of the process.
+    trackPromises: false,
     init(_, type, __, resource) {
       if (SIMULATED.test(type) || resource instanceof AsyncResource) return;
       const [frame] = program.sources.framesOf(new Error());

@@ -59,8 +59,9 @@ export async function searchSide(setup: Setup, side: Side, settings: SearchSetti
   const failed = runs.find(isBroken);
   const result = { ...search.result(), drainMs: drainMsOf(search.baselines[0]!) };
   if (failed !== undefined) {
-    const plan = await search.shrunk(failed, failed.outcome.violations[0]!);
-    const shown = await search.runTwice(plan, { watchesCluster: true });
+    const watches = { watchesPackages: true, watchesCluster: true };
+    const { smallest, confirmed } = await search.shrunk(failed, failed.outcome.violations[0]!, watches);
+    const shown = await search.repeated(confirmed ?? (await search.whole(smallest, watches)));
     return { ...result, found: { plan: failed.plan, seed: failed.seed }, shown };
   }
   const withFaults = runs.slice(search.calmRuns);
@@ -98,7 +99,7 @@ export async function surveySide(
     return found.has('LIVENESS') || (found.size > 0 && wanted.every((name) => found.has(name)));
   });
   const failures = new Map<CheckerName, SeededPlan>();
-  for (const [name, run] of found) failures.set(name, await search.shrunk(run, name));
+  for (const [name, run] of found) failures.set(name, (await search.shrunk(run, name)).smallest);
   // A run that violates one check can still be in doubt about another.
   const cleared = search.runs.map(({ goals, outcome }) => {
     const status = outcome.status === 'unknown' || outcome.uncertain.length > 0 ? 'unknown' : 'valid';
@@ -110,7 +111,13 @@ export async function surveySide(
 
 const hasFired = ({ plan, goals }: TrialSummary): boolean => plan.faults.every(({ kind }) => goals.includes(kind));
 
-type RunOptions = Pick<TrialTask, 'watchesPackages' | 'watchesCluster' | 'learnsWait'>;
+type RunOptions = Pick<TrialTask, 'watchesPackages' | 'watchesCluster' | 'learnsWait' | 'isHasty'>;
+
+interface Shrunk {
+  readonly smallest: SeededPlan;
+  /** Its run with the long wait, if that was needed to confirm the violation. */
+  readonly confirmed?: Trial;
+}
 
 class Search {
   /** A pass needs each of these to take effect. */
@@ -164,7 +171,9 @@ class Search {
     // Requests mostly arrive one at a time, and a producer then has several batches in flight.
     const isPaced = application.hasProducer && plan.records > 1;
     for (const each of isPaced ? [{ ...plan, pollRecords: 1 }, plan] : [plan]) {
-      const baseline = await this.runTwice({ plan: each, seed }, { learnsWait: true });
+      const baseline = await this.repeated(
+        await this.whole({ plan: each, seed }, { watchesPackages: true, learnsWait: true }),
+      );
       const places = placesOfAll({ application }, baseline.history);
       this.baselines.push(
         places.length + application.effects.length > 1 ? { ...baseline, plan: { ...baseline.plan, places } } : baseline,
@@ -216,12 +225,18 @@ class Search {
     );
   }
 
-  /** The smallest plan that still has this violation. Candidates skip the long wait, unless that misleads. */
-  async shrunk({ plan, seed }: SeededPlan, name: CheckerName): Promise<SeededPlan> {
-    const run = async (each: UserPlan, isHasty: boolean): Promise<Candidate | undefined> => {
+  /**
+   * The smallest plan that still has this violation. Candidates skip the long wait, unless that misleads.
+   *
+   * @param options Those of the run that confirms the violation.
+   */
+  async shrunk({ plan, seed }: SeededPlan, name: CheckerName, options: RunOptions = {}): Promise<Shrunk> {
+    let latest: Trial | undefined;
+    const run = async (each: UserPlan, isHasty: boolean, more?: RunOptions): Promise<Candidate | undefined> => {
       const task = { ...this.#taskOf({ plan: each, seed }), ...(isHasty && { isHasty }) };
-      const made = await this.#runner.whole(task).catch(unlessOfFile);
+      const made = await this.#runner.whole({ ...task, ...more }).catch(unlessOfFile);
       if (made === undefined) return undefined;
+      latest = made;
       const has = ({ outcome }: Pick<Trial, 'outcome'>): boolean => outcome.violations.includes(name);
       const fails = has(made) && (!task.isSteady || has(await this.#located(task, this.#runner.summary(task))));
       const { points, results, isCutOff, history } = made;
@@ -229,8 +244,10 @@ class Search {
     };
     for (const isHasty of [true, false]) {
       const best = await new Shrinker(name, (each) => run(each, isHasty)).shrink(this.#application, plan);
-      if (best && (!isHasty || !best.isCutOff || (await run(best.plan, false))?.fails))
-        return { plan: best.plan, seed };
+      if (best === undefined) continue;
+      const smallest = { plan: best.plan, seed };
+      if (!isHasty || !best.isCutOff) return { smallest };
+      if ((await run(best.plan, false, options))?.fails) return { smallest, confirmed: latest };
     }
     throw this.#notDeterministic();
   }
@@ -240,9 +257,9 @@ class Search {
     return this.#located(task, this.#runner.whole(task));
   }
 
-  async runTwice(run: SeededPlan, options: RunOptions): Promise<Trial> {
-    const made = await this.whole(run, { watchesPackages: true, ...options });
-    if (made.historyHash !== (await this.whole(made)).historyHash) throw this.#notDeterministic();
+  /** Checks that a second run has the same history. The plan of the first already has the wait that it needs. */
+  async repeated(made: Trial): Promise<Trial> {
+    if (made.historyHash !== (await this.whole(made, { isHasty: true })).historyHash) throw this.#notDeterministic();
     return made;
   }
 
