@@ -97,7 +97,8 @@ export async function runTrial(setup: Setup, side: Side, plan: UserPlan, setting
     made?.staysDone === true && made.outcome.status === 'valid' && !made.hasUnread;
   const brief = settings.isBrief ? await briefly(settings.learnsWait ? ROUNDS.afterNewFault : ROUNDS.usual) : undefined;
   if (passes(brief)) return brief!;
-  const first = brief !== undefined && brief.staysDone === undefined ? brief : await run(undefined, { log: settings.log });
+  const first =
+    brief !== undefined && brief.staysDone === undefined ? brief : await run(undefined, { log: settings.log });
   const isUnfinished = ({ outcome, hasUnread }: Trial): boolean =>
     hasUnread || [...outcome.violations, ...outcome.uncertain].includes('LIVENESS');
   const mayDoMore = settings.learnsWait === true && (first.isWaiting || plan.faults.length === 0);

@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { setupOf } from '../../file/definition.ts';
+import { outsideRun, setupOf } from '../../file/definition.ts';
 import { Program } from '../../file/program.ts';
 import { replayLines, shortStory, storyLines } from '../../output/story.ts';
 import { planWithoutFaults } from '../../plan.ts';
@@ -80,6 +81,23 @@ test.each([
   const [, source] = new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, 's').exec(MANUAL)!;
   const { shown } = await searchSide(setupIn(source!, `lab.${language}`), 'bug', { seed: 1, runs: 20 });
   expect([shown.outcome.violations[0], shown.clients]).toEqual([finding, { kafkajs: '2.2.4' }]);
+});
+
+test('@platformatic/kafka rejects invalid options, although its schemas are compiled on first use', () => {
+  const source = `import { Producer } from '@platformatic/kafka';
+    new Producer({ clientId: 1, bootstrapBrokers: [], strict: true });`;
+  expect(() => setupIn(source)).toThrow('/options/clientId must be string');
+});
+
+test('a new program loads the current text of a package that an earlier program has compiled', () => {
+  const path = written({
+    'app/lab.mjs': "import title from 'p'; export default { title, records: [{}], checks: ['no-loss'], fix() {} };",
+    'app/node_modules/p/index.js': '',
+  });
+  for (const title of ['first', 'second']) {
+    writeFileSync(join(dirname(path), 'node_modules/p/index.js'), `module.exports = '${title}';`);
+    expect(outsideRun(new Program(path)).load()).toMatchObject({ title });
+  }
 });
 
 const SEND = 'const producer = kafka.producer(); await producer.connect(); await producer.send';
