@@ -32,7 +32,7 @@ export class Grader {
 
   /** @param isSerial Runs one plan at a time. The grade is the same, and needs fewer processes and less CPU time. */
   constructor(launch: Launch, isSerial = false) {
-    this.#pool = new ProgramPool(launch);
+    this.#pool = new ProgramPool(launch, isSerial);
     this.#isSerial = isSerial;
   }
 

@@ -15,9 +15,12 @@ export class ProgramPool {
   readonly #processes: Processes;
   readonly #unused: Program[] = [];
   readonly #reloaded: Program[] = [];
+  readonly #startsAhead: number;
   #first: Program | undefined;
 
-  constructor(launch: Launch) {
+  /** @param isSerial Starts a process only when it is needed. */
+  constructor(launch: Launch, isSerial: boolean) {
+    this.#startsAhead = isSerial ? 0 : SPARES;
     this.#launch = launch;
     this.#processes = new Processes(launch.directory);
   }
@@ -29,7 +32,7 @@ export class ProgramPool {
 
   /** Returns a process that has not been used. */
   start(): Program {
-    while (this.#unused.length <= SPARES) this.#unused.push(new Program(this.#processes, this.#launch));
+    while (this.#unused.length <= this.#startsAhead) this.#unused.push(new Program(this.#processes, this.#launch));
     this.#first ??= this.#unused[0];
     return this.#unused.shift()!;
   }

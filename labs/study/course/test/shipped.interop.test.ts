@@ -1,10 +1,11 @@
 // Grades the starters and solutions from the installed package, on MQLAB_PACKAGE_NODE.
-import { execFile } from 'node:child_process';
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { beforeAll, describe, expect, inject, type TestContext, test } from 'vitest';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeAll, describe, expect, inject, type TestContext, test } from 'vitest';
 import { gradeEnv, INSTALL_MS_MAX, installedPackage, packageNode } from '../../../package/test/installed.ts';
 import { LANGUAGES, type Language } from '../../exercises/catalog.ts';
 import { SEARCH } from '../grade/grader.ts';
@@ -27,16 +28,33 @@ const SEARCH_OF_PORTS: Search = { ...SEARCH, runs: 0, breadth: 0.2 };
 
 beforeAll(async () => void (await installedPackage(inject('runDirectory'))), INSTALL_MS_MAX);
 
+/** The tests share one process, because V8 needs more than a second of CPU time to optimize the grader. */
+let grader: { readonly child: ChildProcess; readonly stderr: Promise<string> } | undefined;
+
+function startGrader(): NonNullable<typeof grader> {
+  const options = { execPath: packageNode, execArgv: [], env: gradeEnv(), silent: true };
+  const child = fork(join(import.meta.dirname, 'grade-shipped.mjs'), options);
+  return { child, stderr: text(child.stderr!) };
+}
+
+async function stopGrader(): Promise<void> {
+  const stopped = grader;
+  grader = undefined;
+  if (stopped?.child.kill('SIGKILL')) await once(stopped.child, 'close');
+}
+afterAll(stopGrader);
+
 async function grade(language: Language, program: number, stages: number[], context: TestContext): Promise<Graded[]> {
   const installed = await installedPackage(inject('runDirectory'));
   if ('missing' in installed) return context.skip(installed.missing);
   const top = mkdtempSync(join(tmpdir(), 'mqlab-course-test-'));
   context.onTestFinished(() => rmSync(top, { recursive: true, force: true }));
   const search = language === 'node' ? SEARCH : SEARCH_OF_PORTS;
-  const job = JSON.stringify({ dist: installed.dist, top, language, program, stages, search });
-  const args = [join(import.meta.dirname, 'grade-shipped.mjs'), job];
-  const options = { env: gradeEnv(), maxBuffer: 1 << 26, signal: context.signal };
-  return JSON.parse((await promisify(execFile)(packageNode, args, options)).stdout);
+  const { child, stderr } = (grader ??= startGrader());
+  context.onTestFailed(stopGrader);
+  child.send({ dist: installed.dist, top, language, program, stages, search });
+  const exit = stderr.then((output) => Promise.reject(new Error(`The grader exited: ${output}`)));
+  return (await Promise.race([once(child, 'message'), exit]))[0];
 }
 
 for (const language of LANGUAGES) {
