@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { howToInstall } from '../programs/install-advice.ts';
 import { buildOnce, cachePath, type Missing, runTool } from './build.ts';
-import { QUICK_JAVAC } from './jvm.ts';
+import { QUICK_JAVAC, QUICK_JVM_ANY_GC } from './jvm.ts';
 
 const OFFLINE_MS_MAX = 60_000;
 const ONLINE_MS_MAX = 600_000;
@@ -38,12 +38,15 @@ export async function resolveJars(pom: string): Promise<JavaApplication> {
   const classpath = cached();
   if (classpath !== undefined) return { classpath };
   const goal = ['-q', '-B', '-f', pom, 'dependency:build-classpath', `-Dmdep.outputFile=${file}`];
+  const env = { MAVEN_OPTS: QUICK_JVM_ANY_GC.join(' '), ...process.env };
   let missing = '';
   for (const online of mavenAttempts()) {
     const { code, text } = await runTool(
       'mvn',
       online ? goal : ['-o', ...goal],
       online ? ONLINE_MS_MAX : OFFLINE_MS_MAX,
+      undefined,
+      env,
     );
     const found = cached();
     if (found !== undefined) return { classpath: found };
