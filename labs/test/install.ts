@@ -7,6 +7,7 @@ import { goBinaries } from '@mqlab/bench/common/toolchains/go.ts';
 import { resolveJars } from '@mqlab/bench/common/toolchains/java.ts';
 import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
 import { pythonEnvironment } from '@mqlab/bench/common/toolchains/python.ts';
+import { archiveKafkaClasses } from '@mqlab/core/test/foreign/class-archive.ts';
 import { kafkaClasspath } from '@mqlab/core/test/foreign/java.ts';
 import { CLIENTS } from '@mqlab/core/test/registry/clients.ts';
 import { buildPrograms, type Language } from '../check/test/harness/programs.ts';
@@ -60,6 +61,7 @@ const LISTS: readonly (readonly Step[])[] = [
     ...['kafka', 'rocketmq', 'artemis', 'trogdor'].map(peer),
     // Otherwise, the first test files all compile them at once.
     ['the Java test clients', async () => kafkaClasspath()],
+    ["the archive of Kafka's classes", archiveKafkaClasses],
     ...['connect', 'questions', 'spring', 'streams'].map((name) => jars(`core/test/frameworks/${name}`)),
     jars('core/testing/examples/spring'),
     jars('labs/check/test/defaults/rabbitmq/spring'),

@@ -6,6 +6,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { sharedClasses } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
 import kafkajs from 'kafkajs';
 import { kafkaClasspath } from '../foreign/java.ts';
 import { interpreter } from '../foreign/python.ts';
@@ -21,7 +22,7 @@ interface Client extends AsyncDisposable {
 
 export async function javaClient(servers: string, name: string): Promise<Client> {
   const { classpath } = kafkaClasspath() as { classpath: string };
-  return spawned('java', [...QUICK_JVM, '-cp', classpath, 'FaultClient', servers, name]);
+  return spawned('java', [...QUICK_JVM, ...sharedClasses(), '-cp', classpath, 'FaultClient', servers, name]);
 }
 
 export async function librdkafkaClient(servers: string, name: string): Promise<Client> {

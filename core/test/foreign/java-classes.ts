@@ -10,7 +10,7 @@ import { QUICK_JAVAC } from '@mqlab/bench/common/toolchains/jvm.ts';
 const directory = fileURLToPath(new URL('java/', import.meta.url));
 const cacheDir = fileURLToPath(new URL('../../../node_modules/.cache/mqlab/', import.meta.url));
 
-/** Returns the classpath with these classes first. Throws with javac's output if they do not compile. */
+/** Returns the classpath with these classes last, as `sharedClasses` requires. Throws if they do not compile. */
 export function withOwnClasses(classpath: string): { readonly classpath: string } | { readonly missing: string } {
   const sources = readdirSync(directory)
     .filter((name) => name.endsWith('.java'))
@@ -25,7 +25,7 @@ export function withOwnClasses(classpath: string): { readonly classpath: string 
   );
   for (const path of sources) hash.update('\0').update(readFileSync(path));
   const classes = join(cacheDir, `own-classes-${hash.digest('hex').slice(0, 16)}`);
-  const all = { classpath: [classes, classpath].join(delimiter) };
+  const all = { classpath: [classpath, classes].join(delimiter) };
   if (existsSync(classes)) return all;
   const outputDirectory = `${classes}.${process.pid}`;
   mkdirSync(outputDirectory, { recursive: true });

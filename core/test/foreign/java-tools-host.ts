@@ -2,6 +2,7 @@
 // with this process. A call that times out kills the JVM and all calls in it. The next call starts a new one.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { sharedClasses } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
 
 export interface JavaResult {
   /** Null if the call timed out. */
@@ -10,7 +11,7 @@ export interface JavaResult {
   readonly stderr: string;
 }
 
-const jvm = ['-Xmx256m', ...QUICK_JVM, '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
+const jvm = ['-Xmx256m', ...QUICK_JVM, ...sharedClasses(), '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
 
 /** Runs one call in a separate JVM, for tools that act only at JVM exit. */
 export function javaAlone(

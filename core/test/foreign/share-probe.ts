@@ -1,6 +1,7 @@
 // Apache Kafka's share consumers in one JVM (java/ShareProbe.java), each driven call by call.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { sharedClasses } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
 import { kafkaClasspath } from './java.ts';
 
 export interface Delivered {
@@ -19,7 +20,16 @@ export class ShareProbe {
     const at = kafkaClasspath();
     if ('missing' in at) throw new Error(at.missing);
     const quiet = '-Dorg.slf4j.simpleLogger.defaultLogLevel=error';
-    const args = ['-Dfile.encoding=UTF-8', '-Xmx256m', ...QUICK_JVM, quiet, '-cp', at.classpath, 'ShareProbe'];
+    const args = [
+      '-Dfile.encoding=UTF-8',
+      '-Xmx256m',
+      ...QUICK_JVM,
+      ...sharedClasses(),
+      quiet,
+      '-cp',
+      at.classpath,
+      'ShareProbe',
+    ];
     this.#child = spawn('java', args, { stdio: 'pipe' });
     process.once('exit', this.#kill);
     this.#child.stdout!.setEncoding('utf8').on('data', (text: string) => {

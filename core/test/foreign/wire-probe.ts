@@ -2,6 +2,7 @@
 // at exactly the given version, as JSON with Kafka's field names. One JVM serves all brokers and connections.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { sharedClasses } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
 import type { AnyApi } from '../../rpc/request-codec.ts';
 import { kafkaClasspath } from './java.ts';
 import { type Body, fill, type Json } from './wire-json.ts';
@@ -35,7 +36,15 @@ export class WireProbe {
   constructor() {
     const at = kafkaClasspath();
     if ('missing' in at) throw new Error(at.missing);
-    const args = ['-Dfile.encoding=UTF-8', '-Xmx256m', ...QUICK_JVM, '-cp', at.classpath, 'WireProbe'];
+    const args = [
+      '-Dfile.encoding=UTF-8',
+      '-Xmx256m',
+      ...QUICK_JVM,
+      ...sharedClasses(),
+      '-cp',
+      at.classpath,
+      'WireProbe',
+    ];
     this.#child = spawn('java', args, { stdio: 'pipe' });
     process.once('exit', this.#kill);
     this.#child.stdout!.setEncoding('utf8').on('data', (text: string) => {

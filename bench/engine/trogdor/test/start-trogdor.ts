@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { type RunningServer, startServer } from '../../../common/programs/start-server.ts';
-import { SMALL_JVM } from '../../../internal/peers/kafka/node.ts';
+import { QUICK_JVM } from '../../../common/toolchains/jvm.ts';
 import { type TrogdorRole, trogdorArgs, trogdorJars } from '../../../internal/peers/trogdor/install.ts';
 
 interface RunningTrogdor {
@@ -37,7 +37,7 @@ export async function startTrogdor(directory: string, names: readonly string[]):
       name: `Trogdor ${node}`,
       command: 'java',
       args: [
-        ...SMALL_JVM,
+        ...['-Xms128m', '-Xmx512m', ...QUICK_JVM],
         `-Dorg.slf4j.simpleLogger.log.org.apache.kafka.trogdor.rest.JsonRestServer=info`,
         ...trogdorArgs(jars.classpath, role, configFile, node),
       ],

@@ -34,6 +34,14 @@ function classpathFile(): string {
   return join(cacheDir, `bench-kafka-${createHash('sha256').update(pomText()).digest('hex').slice(0, 16)}.txt`);
 }
 
+/** A class data sharing archive of the jars. Only `npm run test:install` creates it. */
+export const classArchive = (): string => classpathFile().replace(/txt$/, 'jsa');
+
+/** For a JVM whose class path starts with Kafka's jars. If the archive does not fit, the JVM silently ignores it. */
+export function sharedClasses(): string[] {
+  return existsSync(classArchive()) ? [`-XX:SharedArchiveFile=${classArchive()}`, '-Xlog:disable'] : [];
+}
+
 let found: Classpath | undefined;
 export function kafkaClasspath(): Classpath {
   found ??= find();

@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunningServer, startServer } from '../../../common/programs/start-server.ts';
 import { QUICK_JVM } from '../../../common/toolchains/jvm.ts';
-import { kafkaClasspath } from './classpath.ts';
+import { kafkaClasspath, sharedClasses } from './classpath.ts';
 
 export type KafkaSettings = Readonly<Record<string, string | number | boolean>>;
 
@@ -19,7 +19,7 @@ export const CLUSTER_ID = 'bXFsYWItZXh0ZXJuYWwtMA';
 /** Kafka logs this when it is ready. */
 export const STARTED = 'Kafka Server started';
 /** Starts quickly and uses little memory. Not for performance measurements. */
-export const SMALL_JVM: readonly string[] = ['-Xms128m', '-Xmx512m', ...QUICK_JVM];
+export const SMALL_JVM: readonly string[] = ['-Xms128m', '-Xmx512m', ...QUICK_JVM, ...sharedClasses()];
 /** By default, the log cleaner allocates 128 MiB at startup. */
 export const SMALL_CLEANER: KafkaSettings = { 'log.cleaner.dedupe.buffer.size': 2 << 20 };
 

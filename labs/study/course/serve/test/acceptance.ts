@@ -4,6 +4,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QUICK_JVM } from '@mqlab/bench/common/toolchains/jvm.ts';
+import { sharedClasses } from '@mqlab/bench/internal/peers/kafka/classpath.ts';
 import { kafkaClasspath, tools } from '@mqlab/core/test/foreign/java.ts';
 import { exposedPorts } from '@mqlab/core/test/listening.ts';
 
@@ -52,7 +53,7 @@ export class Session {
 
   java(tool: keyof typeof tools, flags: string): Child {
     const { classpath } = kafkaClasspath() as { classpath: string };
-    const jvm = ['java', ...QUICK_JVM, '-Xmx256m', '-cp', classpath, tools[tool]];
+    const jvm = ['java', ...QUICK_JVM, ...sharedClasses(), '-Xmx256m', '-cp', classpath, tools[tool]];
     return this.start([...jvm, '--bootstrap-server', this.address, '--topic', 'orders', ...flags.split(' ')]);
   }
 
