@@ -2,6 +2,7 @@
  * The process that holds a namespace, and creates sockets in it for `namespace.ts`.
  *
  * Invariant: it exits when its channel closes, so it does not outlive mqlab.
+ * Every rig starts one, so it must not import the stores or the brokers, which take long to load.
  */
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';

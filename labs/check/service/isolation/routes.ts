@@ -55,11 +55,17 @@ shift 2
 exec "$@"`;
 
 /**
+ * Gives the service's namespace a separate table of TCP connections, on Linux 6.1 and later. Otherwise each read of its
+ * /proc/net/tcp scans the machine's table, which takes milliseconds.
+ */
+const OWN_TCP_TABLE = '{ echo 16384 >/proc/sys/net/ipv4/tcp_child_ehash_entries; } 2>/dev/null';
+
+/**
  * Run it in a new namespace, which becomes the refusing one. It runs the command that follows in the service's
  * namespace. That process keeps the first one alive through descriptor 9.
  */
 export const SETUP = [
-  ...['/bin/sh', '-c', 'exec unshare --net "$@" 9</proc/self/ns/net', 'sh'],
+  ...['/bin/sh', '-c', `${OWN_TCP_TABLE}; exec unshare --net "$@" 9</proc/self/ns/net`, 'sh'],
   ...['/bin/sh', '-c', SERVICE_SIDE, 'sh', DIVERT, REFUSING_SIDE],
 ];
 

@@ -5,12 +5,11 @@
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { accessSync, constants, realpathSync, statSync } from 'node:fs';
+import { accessSync, constants, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { attempt } from '@mqlab/core/support/errors.ts';
-import { procText } from '../discovery/connections.ts';
 
 /** A row of /proc/net/unix for a listener with a path. An abstract socket belongs to its network namespace. */
 const LISTENER = /^(?:\S+ ){3}00010000 \S+ \S+ +\d+ ([^@\n].*)$/gm;
@@ -35,7 +34,7 @@ export function reachableSockets(allowed: readonly string[], cwd: string): strin
       return statSync(real).isSocket() ? [real] : [];
     }) ?? [];
   const kept = allowed.flatMap(socketAt);
-  const listed = [...Buffer.from(procText('net/unix'), 'latin1').toString().matchAll(LISTENER)];
+  const listed = [...(attempt(() => readFileSync('/proc/net/unix', 'utf8')) ?? '').matchAll(LISTENER)];
   const all = new Set(listed.flatMap(([, path]) => socketAt(path!)));
   return [...all].filter((path) => !OF_SYSTEM.test(path) && !kept.includes(path));
 }
