@@ -16,6 +16,19 @@ test('time in which the event loop was starved does not count, even before the n
   expect(clock.now()).toBeCloseTo(starved + 20);
 });
 
+test('a wait for the next beat ends with that beat, or when the clock stops', async () => {
+  let beat = () => {};
+  const clock = withoutStarvation({ ...CLOCK, every: (_, callback) => (beat = callback) });
+  const first = clock.nextBeat!();
+  beat();
+  await first;
+  const second = clock.nextBeat!();
+  expect(await Promise.race([second, 'waiting'])).toBe('waiting');
+  clock.stop();
+  await second;
+  expect(clock.nextBeat!()).toBeUndefined();
+});
+
 test.for([
   ['plan,run,search,sources,faults,judge,brokers,rig', /\b(performance|Date)\.now\b/],
   ['plan,run,search,sources,faults,judge,brokers', /\bset(Timeout|Interval)\b|\bCLOCK\b/],

@@ -19,6 +19,8 @@ export interface Clock {
   /** The time of day, for a lease on a server. Unlike the other two, it continues while the machine is suspended. */
   wall(): number;
   sleep(ms: number): Promise<void>;
+  /** Resolves with the next beat of the clock's own timer, if it has one. Polling then needs no second timer. */
+  nextBeat?(): Promise<void> | undefined;
   /** These two do not keep the process alive. They return a function that cancels the timer. */
   after(ms: number, callback: () => void): () => void;
   every(ms: number, callback: () => void): () => void;
@@ -31,11 +33,22 @@ export function withoutStarvation(base: Clock): Clock & { stop(): void } {
     const gapMs = baseMs - beat.baseMs;
     return beat.ownMs + gapMs - (1 - STARVED_RATE) * Math.max(0, gapMs - BEAT_MS - LAG_MS_MAX);
   };
-  const stop = base.every(BEAT_MS, () => {
+  let waiting: (() => void)[] | undefined = [];
+  const wake = (): void => {
+    for (const resolve of waiting?.splice(0) ?? []) resolve();
+  };
+  const cancel = base.every(BEAT_MS, () => {
     const baseMs = base.now();
     beat = { baseMs, ownMs: at(baseMs) };
+    wake();
   });
-  return { ...base, now: () => at(base.now()), stop };
+  const stop = (): void => {
+    cancel();
+    wake();
+    waiting = undefined;
+  };
+  const nextBeat = (): Promise<void> | undefined => waiting && new Promise((resolve) => waiting!.push(resolve));
+  return { ...base, now: () => at(base.now()), nextBeat, stop };
 }
 
 export const CLOCK: Clock = {

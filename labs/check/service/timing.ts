@@ -5,6 +5,7 @@
 
 // Polling. These affect only how soon mqlab notices something.
 
+/** For a clock that has no beat. The real one polls on its beat (`BEAT_MS`). */
 export const TICK_MS = 15;
 export const READ_INTERVAL_MS_MIN = 40;
 export const READ_INTERVAL_MS_MAX = 500;

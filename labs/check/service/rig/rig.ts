@@ -255,7 +255,7 @@ export class Rig implements Surroundings {
 
   /** @throws TimeLimitError, or CheckSetupError if the service has done something that the broker's proxy refuses. */
   async tick(): Promise<void> {
-    await this.clock.sleep(TICK_MS);
+    await (this.clock.nextBeat?.() ?? this.clock.sleep(TICK_MS));
     const now = this.clock.real();
     this.requireRunning();
     if (now - this.startedAtMs > this.settings.timeLimitMs) throw new TimeLimitError();
