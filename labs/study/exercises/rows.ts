@@ -2,6 +2,9 @@ import { DatabaseSync } from 'node:sqlite';
 import { CheckSetupError } from '../../check/service/result.ts';
 import type { SqliteCopy } from '../../check/service/stores/sqlite/copy.ts';
 
+/** The last result for each copy. A check polls far more often than the service writes. */
+const LATEST = new WeakMap<SqliteCopy, { readonly key: string; readonly rows: readonly unknown[] }>();
+
 /**
  * Reads a table in a copy of the database, so that the service never waits for a lock.
  *
@@ -11,14 +14,20 @@ export async function rowsIn<Column extends string>(
   copy: SqliteCopy,
   table: string,
   columns: readonly Column[],
-): Promise<Record<Column, string>[]> {
+): Promise<readonly Record<Column, string>[]> {
   await copy.refresh();
+  const key = `${copy.generation} ${table} ${columns}`;
+  if (LATEST.get(copy)?.key !== key) LATEST.set(copy, { key, rows: select(copy, table, columns) });
+  return LATEST.get(copy)!.rows as readonly Record<Column, string>[];
+}
+
+function select(copy: SqliteCopy, table: string, columns: readonly string[]): unknown[] {
   if (copy.pages.length === 0) return [];
   const database = new DatabaseSync(copy.path);
   try {
     if (database.prepare('SELECT 1 FROM sqlite_master WHERE name = ?').all(table).length === 0) return [];
     const texts = columns.map((column) => `coalesce(CAST(${column} AS TEXT), 'null') AS ${column}`);
-    return database.prepare(`SELECT ${texts.join()} FROM ${table}`).all() as Record<Column, string>[];
+    return database.prepare(`SELECT ${texts.join()} FROM ${table}`).all();
   } catch (error) {
     throw new CheckSetupError(`SELECT ${columns.join(', ')} FROM ${table}: ${(error as Error).message}`);
   } finally {

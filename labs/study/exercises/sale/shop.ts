@@ -25,7 +25,7 @@ interface Shop {
   /** The keys that have a time to live. */
   expiringKeys(): Promise<Buffer[]>;
   expire(keys: readonly Buffer[]): Promise<void>;
-  orders(): Promise<(Order & { readonly item: string })[]>;
+  orders(): Promise<readonly (Order & { readonly item: string })[]>;
 }
 
 export function shopOf({ settings }: Rig): Shop {
