@@ -2,8 +2,9 @@ import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest';
 import { skipped } from '../../../../core/test/foreign/harness.ts';
+import { installedPackage } from '../../../package/test/installed.ts';
 import { type CheckOptions, Corpus } from './corpus.ts';
 import type { Service } from './rows/row.ts';
 import { SERVICES } from './services.ts';
@@ -29,13 +30,15 @@ const JOBS_MAX = 7;
 vi.setConfig({ maxConcurrency: JOBS_MAX });
 const freed = new EventEmitter();
 let jobsFree = JOBS_MAX;
+/** The installed package starts faster than the sources. Without it, the checks run from this checkout. */
+let launcher: string | undefined;
 
 async function checkInTurn(corpus: Corpus, service: Service, options: CheckOptions) {
   const { jobs = 1 } = options;
   while (jobsFree < jobs) await once(freed, 'jobs');
   jobsFree -= jobs;
   try {
-    return await corpus.check(service, options);
+    return await corpus.check(service, { ...options, launcher });
   } finally {
     jobsFree += jobs;
     freed.emit('jobs');
@@ -48,6 +51,8 @@ describe.skipIf(!enabled)('mqlab check', { concurrent: true }, () => {
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'mqlab-corpus-'));
     corpus = new Corpus(directory, [...correct, ...services]);
+    const installed = await installedPackage(inject('runDirectory'));
+    if ('launcher' in installed) launcher = installed.launcher;
     // Build first, so that no compiler competes with a check.
     for (const service of [...correct, ...services]) await corpus.command(service);
   }, CHECK_MS_MAX);

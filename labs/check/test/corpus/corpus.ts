@@ -10,6 +10,7 @@ import { buildPrograms, type Launcher } from '../harness/programs.ts';
 import { type SharedRabbitmq, startSharedRabbitmq, whyNoRabbitmq } from '../harness/rabbitmq.ts';
 import { type CheckOutcome, runCheck } from '../harness/run-check.ts';
 import type { Service } from './rows/row.ts';
+import { withAotCache } from './spring-cache.ts';
 import { OF_ONE_JOB, type OpenStore, Stores, whyNoProgram, whyNoStore } from './stores.ts';
 
 export interface CorpusResult extends CheckOutcome {
@@ -33,8 +34,10 @@ export interface CheckOptions {
   readonly jobs?: number;
   readonly flags?: readonly string[];
   readonly onOutput?: (text: string) => void;
-  /** The `mqlab.js` of another checkout. */
-  readonly launcher?: string;
+  /** The `mqlab.js` of an installed package or of another checkout. */
+  readonly launcher?: string | undefined;
+  /** An earlier release saves no history. */
+  readonly ignoresHistory?: boolean;
   /** Runs before the check, for example to fill the store. */
   readonly prepare?: (store: OpenStore) => Promise<void>;
 }
@@ -68,7 +71,10 @@ export class Corpus {
     if (program === undefined) return [];
     const root = isFromDefaults ? DEFAULTS : import.meta.dirname;
     const key = join(root, language);
-    if (!this.#launchers.has(key)) this.#launchers.set(key, buildPrograms(root, language));
+    if (!this.#launchers.has(key)) {
+      const built = buildPrograms(root, language);
+      this.#launchers.set(key, language === 'spring' && !isFromDefaults ? built.then(withAotCache) : built);
+    }
     const launcher = await this.#launchers.get(key)!;
     return 'missing' in launcher ? launcher : [...launcher(program), ...args];
   }
@@ -86,10 +92,9 @@ export class Corpus {
       for (let left = checks; ; left--) {
         const flags = [...broker, ...flagsOf(service, store, options), ...(jobs > 1 ? ['--jobs', String(jobs)] : [])];
         const outcome = await runCheck(flags, command, directory, options.onOutput, options.launcher);
-        // An earlier release saves no history.
         const mismatch =
           mismatchOf(outcome, service, options) ??
-          (options.launcher === undefined ? historyMismatchOf(outcome, directory) : null);
+          (options.ignoresHistory ? null : historyMismatchOf(outcome, directory));
         if (left === 1 || mismatch !== null)
           return { name, expected, asExpected: mismatch === null, mismatch, ...outcome };
       }

@@ -38,7 +38,7 @@ type Variant = () => Promise<readonly { fault: string; outcome: string; seconds:
 function check(name: string, options: CheckOptions): Variant {
   return async () => {
     const service = SERVICES.find((each) => each.name === name)!;
-    const result = await corpus.check(service, { launcher: current, state: true, ...options });
+    const result = await corpus.check(service, { launcher: current, ignoresHistory: true, state: true, ...options });
     if ('missing' in result) throw new Error(result.missing);
     if (!result.asExpected) throw new Error(`Expected ${result.mismatch}: ${result.log}`);
     return result.runs ?? [];
