@@ -1,53 +1,12 @@
-import fc from 'fast-check';
-import { afterAll, describe, expect, test } from 'vitest';
-import { directoryFor } from '../test/checks.ts';
-import { cases } from './existing/test/cases.ts';
-import { checkFilledStore } from './existing/test/real-check.ts';
-import { campaign } from './test/generated/campaign.ts';
-import { STORES, type StoreKind } from './test/generated/cases.ts';
-import { Servers, whyNo } from './test/generated/servers.ts';
+import { afterAll, describe } from 'vitest';
+import { STORES } from './test/generated/cases.ts';
+import { Servers } from './test/generated/servers.ts';
+import { testGeneratedCases } from './test/generated/suite.ts';
 
-const CASES = 10;
-/** Large cases are slow in these stores. Their other tests have one each, and `npm run generated-verdicts` more. */
-const SIZE_MAX: Partial<Record<StoreKind, number>> = {
-  mysql: 100,
-  redis: 100,
-  mongodb: 100,
-  clickhouse: 100,
-  elasticsearch: 100,
-  s3: 100,
-};
-
-const seed = Number(process.env.MQLAB_SEED ?? 1);
-
-// The time includes the start of a server, which takes OpenSearch a minute on a busy machine.
-describe.for(STORES)('%s', { timeout: 600_000 }, (store) => {
+// OpenSearch is expensive to start, so its cases share the server of `elasticsearch/store.interop.test.ts`.
+describe.for(STORES.filter((store) => store !== 'elasticsearch'))('%s', { timeout: 600_000 }, (store) => {
   const servers = new Servers();
   afterAll(() => servers[Symbol.asyncDispose]());
 
-  test('generated handlers get no false PASS and no false FAIL, and most get a verdict', async ({ skip }) => {
-    skip(whyNo(store) !== null, whyNo(store) ?? '');
-    const results = await Array.fromAsync(campaign(servers, [store], seed, CASES, 0, SIZE_MAX[store]));
-    expect(results.filter(({ isWrong }) => isWrong).map(({ text }) => text)).toEqual([]);
-    const inconclusive = results.filter(({ verdict }) => verdict === 'inconclusive').map(({ text }) => text);
-    expect(inconclusive.length, inconclusive.join('\n')).toBeLessThan(results.length / 2);
-  });
-
-  test('a sink that names its entries by id or by offset passes, and every earlier entry is unchanged', (context) => {
-    context.skip(whyNo(store) !== null, whyNo(store) ?? '');
-    return fc.assert(
-      fc.asyncProperty(cases, async (it) => {
-        const { result, before, after } = await checkFilledStore(
-          it,
-          store,
-          await servers.addressOf(store),
-          directoryFor(context),
-        );
-        expect(after).toEqual(expect.arrayContaining(before));
-        expect([before.length >= 20, after.length > before.length]).toEqual([true, true]);
-        expect(result).toMatchObject({ verdict: 'pass', reason: null, existingData: { changes: [], unguarded: [] } });
-      }),
-      { seed: 100 * seed + STORES.indexOf(store), numRuns: 1, unbiased: true, endOnFailure: true },
-    );
-  });
+  testGeneratedCases(store, servers);
 });

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { type IncomingMessage, request } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { flushCompileCache } from 'node:module';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +12,9 @@ import { realPorts } from '@mqlab/core/ports/real/ports.ts';
 
 // A check kills this process, so Node.js would never save the compiled code for the next start.
 flushCompileCache();
+
+// An import would also load the WebSocket client.
+const { request } = process.getBuiltinModule('node:http');
 
 const has = (name: string) => process.argv.includes(name);
 const linesOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : []);

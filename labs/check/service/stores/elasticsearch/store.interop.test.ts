@@ -3,10 +3,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { bulkBody, searchRequest, startOpenSearch, whyNoOpenSearch } from '../../../../kit/test/opensearch-server.ts';
 import { followed } from '../test/followed.ts';
 import { checksOn } from '../test/found.ts';
+import { testGeneratedCases } from '../test/generated/suite.ts';
 import { dataAfter, guarded, UNTOUCHED } from '../test/guarded.ts';
 
 let server: Awaited<ReturnType<typeof startOpenSearch>>;
@@ -28,6 +29,12 @@ test('a server that the user has not named is accepted only while it has no docu
   await admin('PUT', '/found/_doc/1', {});
   await expect(check()).rejects.toThrow(/has data|may have data/);
   await admin('DELETE', '/found');
+});
+
+describe('generated cases', { timeout: 600_000 }, () => {
+  afterAll(() => server && admin('DELETE', '/_all'));
+
+  testGeneratedCases('elasticsearch', { addressOf: async () => server.url });
 });
 
 test('documents are read before a search shows them, and reading does not make them searchable', async () => {

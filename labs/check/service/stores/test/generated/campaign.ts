@@ -14,7 +14,7 @@ interface Result extends Outcome {
  * @param sizeMax Cases with more accounts are skipped.
  */
 export async function* campaign(
-  servers: Servers,
+  servers: Pick<Servers, 'addressOf'>,
   stores: readonly StoreKind[],
   seed: number,
   count: number,
