@@ -13,7 +13,7 @@ const ALLOWED = {
     core/cli/kit/npx-end.ts core/ports/real/late-close.ts core/ports/real/platform.ts core/ports/real/rename.ts
     core/ports/real/spare-handles.ts core/testing/test-node.ts labs/check/service/discovery/connections.ts
     labs/check/service/rig/real/processes.ts labs/check/service/isolation/refusals.ts core/addons/addons.ts
-    bench/engine/local/link-usage.ts core/ports/real/own-user.ts`,
+    bench/engine/local/link-usage.ts core/ports/real/own-user.ts labs/check/service/isolation/unix-sockets.ts`,
   'what mqlab and its servers have written': `
     bench/internal/compare/tools/ bench/internal/goals/parts/failover.ts bench/internal/load/page-cache.ts
     bench/internal/peers/ bench/common/toolchains/ bench/common/cleanup/journal.ts core/cli/broker/daemon.ts
