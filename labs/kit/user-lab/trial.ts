@@ -46,6 +46,8 @@ const ROUNDS = { usual: 3, afterNewFault: 64, withoutFaults: 600 } as const;
 const STACK_FRAMES = 30;
 /** The asynchronous resources that the simulator orders, or that synchronous calls also create. */
 const SIMULATED = /^(PROMISE|Microtask|TickObject|Immediate|ZLIB|\w+REQUEST)$/;
+/** After a hook for promises, V8 optimizes them less for the rest of the process. Node.js 20 ignores this option. */
+const WITHOUT_PROMISES = { trackPromises: false };
 
 export interface TrialSettings extends Omit<Environment, 'input'>, Pick<RunSettings, 'skipsHash' | 'open'> {
   readonly target: TargetKind;
@@ -148,8 +150,7 @@ async function runOnce(
     return error;
   };
   const resources = createHook({
-    // Once V8 has had a hook for promises, it optimizes them less for the rest of the process.
-    trackPromises: false,
+    ...WITHOUT_PROMISES,
     init(_, type, __, resource) {
       if (SIMULATED.test(type) || resource instanceof AsyncResource) return;
       const [frame] = program.sources.framesOf(new Error());
